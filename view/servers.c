@@ -41,6 +41,7 @@ static const struct view_table tables[] = {
      .state = "{order/kind=stand-by}stands by|{oper-status=disabled}disabled|"
               "{enabled=false}{oper-status=}disabled|{" HEALTH "suspended=true}suspended|"
               "{" HEALTH "quorum-state=lost}quorum lost|{oper-status=no-real-server}no real server|"
+              "{oper-status=active}{announce/exported=false}not exported|"
               "{!}{oper-status=active}serves|{oper-status}|{!}serves|unknown",
      .more = "",
      .columns = server_columns},

@@ -193,7 +193,7 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
 #define FILTER_SERVER                                                                              \
     "<description/><enabled/><order/><address/><port/><protocol/><firewall-mark/><member/>"        \
     "<oper-status/><statistics/><health xmlns=\"urn:noria:yang:noria-health\"><status/></health>"  \
-    "<announce xmlns=\"urn:noria:yang:noria-announce\"><oper-status/></announce>"                  \
+    "<announce xmlns=\"urn:noria:yang:noria-announce\"><oper-status/><exported/></announce>"       \
     "<extra-port/><packet-filter><oper-status/></packet-filter>"
 #define FILTER_SERVERS_BEGIN "<virtual-servers xmlns=\"urn:noria:yang:noria-virtual-server\">"
 #define FILTER_SERVERS_END "</virtual-servers>"

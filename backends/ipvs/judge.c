@@ -199,7 +199,10 @@ static void judge_routes(const struct ipvs_observation *observation, struct judg
 static void judge_offer(const struct ipvs_server_observation *server, struct judgement *judgement)
 {
     const enum ipvs_offer_status offer = server->offer;
-    if (server->unexported)
+    if (server->abandoned)
+        judgement_add_for(judgement, NOT_ANNOUNCED, server->announce,
+                          "No neighbour gets the route to one of its addresses.");
+    else if (server->unexported)
         judgement_add_for(judgement, NOT_EXPORTED, server->announce,
                           "The routing daemon does not export its route.");
     if (!server->announce || offer == IPVS_OFFER_OFFERED || offer == IPVS_OFFER_DRAINED ||
@@ -457,58 +460,6 @@ static void judge_surroundings(const struct ipvs_observation *observation, const
     }
 }
 
-static void judge_daemon_down(const struct ipvs_observation *observation, const char *resource,
-                              struct judgement *judgement)
-{
-    const struct ipvs_routing_observation *routing = &observation->routing;
-    const char state = routing->state;
-    if (state == 'T' || state == 't')
-        judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
-                      "Routes are offered, and the routing daemon %s is stopped. Continue it by "
-                      "SIGCONT, or restart it.",
-                      routing->daemon);
-    else if (routing->daemon)
-        judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
-                      "Routes are offered, and the routing daemon %s does not run. Start it.",
-                      routing->daemon);
-    else
-        judgement_add(judgement, ROUTING_DAEMON_DOWN, resource,
-                      "Routes are offered, and no routing daemon runs. Start bird or frr, or name "
-                      "another process by 'noria set director %s routing-daemon NAME'.",
-                      observation->director);
-}
-
-/*
- * Report faults of the routing daemon. Do so even while the agent offers it no routes: without a
- * daemon this member is not ready to serve, and so would never offer any.
- */
-static void judge_routing(const struct ipvs_observation *observation, const char *resource,
-                          struct judgement *judgement)
-{
-    const struct ipvs_routing_observation *routing = &observation->routing;
-    const bool runs = routing->state && strchr("RSD", routing->state);
-    if (!routing->needed)
-        return;
-    if (routing->virtual_id)
-        judgement_add(judgement, ROUTER_ID_SHARED, resource,
-                      "The routing daemon's router ID is the virtual address %s, which all "
-                      "directors have.",
-                      routing->virtual_id);
-    if (!routing->offers && (!runs || routing->isolated))
-        judgement_add(judgement, CANNOT_EXPORT, resource, "%s",
-                      runs ? "The routing daemon has no established session."
-                           : "No routing daemon runs, or it is stopped.");
-    else if (!runs)
-        judge_daemon_down(observation, resource, judgement);
-    else if (routing->isolated)
-        judgement_add(judgement, ROUTE_NOT_EXPORTED, resource,
-                      "Routes are offered, and the routing daemon has no established session.");
-    else if (routing->unexported)
-        judgement_add(judgement, ROUTE_NOT_EXPORTED, resource,
-                      "The routing daemon exports the route to %s%s to no neighbour.",
-                      routing->address, routing->unexported > 1 ? ", and others," : "");
-}
-
 const char *ipvs_resource(const struct ipvs_observation *observation,
                           char resource[IPVS_RESOURCE_SIZE])
 {
@@ -569,7 +520,7 @@ void ipvs_judge(const struct ipvs_observation *observation, struct judgement *ju
                           observation->absent_interface);
         break;
     case IPVS_TOPIC_ROUTING:
-        judge_routing(observation, resource, judgement);
+        ipvs_judge_routing(observation, resource, judgement);
         break;
     case IPVS_TOPIC_SURROUNDINGS:
         judge_surroundings(observation, resource, judgement);

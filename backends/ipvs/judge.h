@@ -99,6 +99,7 @@ struct ipvs_server_observation {
      * One of the virtual server's routes is not exported to any neighbour by the routing daemon.
      */
     bool unexported;
+    bool abandoned;    /**< See struct ipvs_book_route. */
     bool offer_floats; /**< The absent address may legitimately be on another node. */
 };
 
@@ -113,6 +114,9 @@ extern const struct condition_table ipvs_conditions;
  * @param[out] qualifier The alarm's qualifier, as a static string, or NULL.
  */
 const struct condition_kind *ipvs_shortage_alarm(enum shortage_kind kind, const char **qualifier);
+
+/** Return the alarm for a lost routing session. Its qualifier is the session's name. */
+const struct condition_kind *ipvs_session_alarm(void);
 
 /**
  * Write the instance path of an observation's virtual server, or else of its director, to

@@ -33,6 +33,9 @@ static const struct condition_kind kinds[] = {
     [NOT_OFFERED_YET] = {"not-offered", "not offered", .nature = CONDITION_PENDING},
     [NOT_EXPORTED] = {"not-exported", "not exported", .nature = CONDITION_PENDING,
                       .readiness = READINESS_NOT, .services = ROUTES},
+    [NOT_ANNOUNCED] = {"not-exported", "not exported", .severity = ALARM_CRITICAL,
+                       .advice = "'noria diagnose' shows the routing daemon's sessions.",
+                       .readiness = READINESS_NOT, .services = ROUTES},
     [LEARNING] = {"learning", "learning", .nature = CONDITION_PENDING,
                   .readiness = READINESS_NOT_YET, .services = ROUTES | ADDRESSES},
     [UNPREPARED] = {"unprepared", "not ready", .severity = ALARM_WARNING,
@@ -107,6 +110,10 @@ static const struct condition_kind kinds[] = {
     [ROUTER_ID_SHARED] = {"router-id-shared", "shared router ID", .severity = ALARM_WARNING,
                           .advice = "Set the router ID to the director's own address.",
                           .topic = IPVS_TOPIC_ROUTING},
+    [SESSION_DOWN] = {"noria-announce:routing-session-down", "session down",
+                      .severity = ALARM_WARNING, .alarm = true, .delay = 10, .wait = WAIT_PENDING,
+                      .advice = "'noria diagnose' shows its state.", .local = true,
+                      .over = "The session is up, disabled or gone.", .topic = IPVS_TOPIC_ROUTING},
 };
 
 const struct condition_table ipvs_conditions = CONDITION_TABLE(kinds);

@@ -1,5 +1,5 @@
 /*
- * The indexes into the table ipvs_conditions. Only judge.c and judge_kinds.c include this header.
+ * The indexes into the table ipvs_conditions. Only the files judge*.c include this header.
  */
 #ifndef NORIA_IPVS_JUDGE_KINDS_H
 #define NORIA_IPVS_JUDGE_KINDS_H
@@ -28,6 +28,7 @@ enum kind {
     NOT_OFFERED,
     NOT_OFFERED_YET,
     NOT_EXPORTED,
+    NOT_ANNOUNCED,
     LEARNING,
     UNPREPARED,
     /* Conditions of a director, evaluated whenever the status is read. */
@@ -53,6 +54,11 @@ enum kind {
     ROUTE_NOT_EXPORTED,
     CANNOT_EXPORT,
     ROUTER_ID_SHARED,
+    SESSION_DOWN,
 };
+
+/** Judge an observation of IPVS_TOPIC_ROUTING. `resource` is the path of its director. */
+void ipvs_judge_routing(const struct ipvs_observation *observation, const char *resource,
+                        struct judgement *judgement);
 
 #endif

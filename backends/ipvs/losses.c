@@ -12,6 +12,7 @@
 #include "agent/steering/standing.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/neighbours.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/kernel/prefixes.h"
 #include "backends/ipvs/kernel/tcp_sockets.h"
@@ -103,6 +104,7 @@ struct ipvs_losses {
     uv_work_t work;
     struct survey *survey; /* The helper thread's, or NULL. */
     uint64_t began;        /* When the last survey began, by uv_hrtime(). */
+    json_t *found, *down;  /* The results of the last survey that has ended, or NULL. Owned. */
 };
 
 /* The survey, on the helper thread. */
@@ -362,11 +364,28 @@ static void tell_packets(struct agent *agent, const struct survey *survey)
     }
 }
 
+/* The other members' answers to a question may come after the survey, so each change counts. */
+static void tell_losses(void *arg)
+{
+    const struct ipvs_losses *losses = arg;
+    const struct ipvs_directors *directors = losses->directors;
+    if (!losses->found)
+        return;
+    json_t *found = json_deep_copy(losses->found);
+    for (size_t i = 0; i < directors->count; i++)
+        ipvs_neighbours_add_losses(directors->engines[i], found);
+    move_set_losses(directors->backend->agent, found, json_incref(losses->down));
+}
+
 static void end_survey(uv_work_t *work, int status)
 {
     struct ipvs_losses *losses = work->data;
     AUTO_FREE struct survey *survey = TAKE(losses->survey);
-    move_set_losses(losses->directors->backend->agent, survey->found, survey->down);
+    json_decref(losses->found);
+    json_decref(losses->down);
+    losses->found = survey->found;
+    losses->down = survey->down;
+    tell_losses(losses);
     tell_packets(losses->directors->backend->agent, survey);
     ipvs_prefixes_clear(&survey->nat_servers);
     ipvs_settings_clear(&survey->settings);
@@ -428,10 +447,11 @@ static bool refresh(void *arg, const struct readiness_question *question)
 struct ipvs_losses *ipvs_losses_begin(struct ipvs_directors *directors)
 {
     struct ipvs_losses *losses = xmalloc(sizeof *losses);
-    *losses = (struct ipvs_losses){.directors = directors,
-                                   .follower = {.refresh = refresh, .arg = losses},
-                                   .standing = {.changed = on_standing, .arg = losses},
-                                   .work.data = losses};
+    *losses = (struct ipvs_losses){
+        .directors = directors,
+        .follower = {.changed = tell_losses, .refresh = refresh, .arg = losses},
+        .standing = {.changed = on_standing, .arg = losses},
+        .work.data = losses};
     standing_follow(directors->backend->agent, &losses->standing);
     readiness_follow(directors->backend->agent, &losses->follower);
     return losses;
@@ -443,5 +463,7 @@ void ipvs_losses_end(struct ipvs_losses *losses)
     standing_unfollow(losses->directors->backend->agent, &losses->standing);
     while (losses->survey)
         uv_run(losses->directors->backend->loop, UV_RUN_ONCE);
+    json_decref(losses->found);
+    json_decref(losses->down);
     free(losses);
 }

@@ -2,7 +2,7 @@
  * Finds the connections that a move of this node's virtual addresses would not keep. It looks
  * whenever readiness asks for fresh observations, as before each planned move, and gives its
  * warnings to move_set_losses(). It also answers STANDING_CONTESTED. Only the director "main" is
- * concerned.
+ * concerned, apart from the warnings of director/neighbours.h.
  *
  * A helper thread reads the kernel. Everything else runs on the core thread.
  */

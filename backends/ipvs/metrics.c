@@ -253,6 +253,10 @@ static const struct metric_source real_servers = {
     .read = read_real_servers,
 };
 
-const struct metric_source *const ipvs_metrics[] = {&directors,           &virtual_servers,
-                                                    &real_servers,        &ipvs_announce_metrics,
-                                                    &ipvs_filter_metrics, NULL};
+const struct metric_source *const ipvs_metrics[] = {&directors,
+                                                    &virtual_servers,
+                                                    &real_servers,
+                                                    &ipvs_announce_metrics,
+                                                    &ipvs_session_metrics,
+                                                    &ipvs_filter_metrics,
+                                                    NULL};

@@ -362,6 +362,7 @@ static void observe_offer(const struct survey *survey, const char *name,
     server->offer_reason = ipvs_announce_explain(engine, server->offer, &cause, reason);
     server->offer_waited = cause.waited;
     server->unexported = cause.export == IPVS_EXPORT_NO;
+    server->abandoned = server->unexported && cause.abandoned;
     server->offer_floats |= leaf_is(server->node, "floating-address", "true") ||
                             (!engine->path && ipvs_prefix_parse(cause.address, &address) &&
                              ipvs_prefixes_have(&survey->moving->all, &address));

@@ -63,7 +63,14 @@ static void publish(struct agent *agent, const struct ipvs_observation *observat
 
 void ipvs_watch_publish(struct agent *agent, const struct ipvs_observation *observation)
 {
-    publish(agent, observation, 0);
+    struct ipvs_observation own = *observation;
+    for (size_t i = 0; own.topic == IPVS_TOPIC_ROUTING && i < own.routing.session_count; i++) {
+        char resource[IPVS_RESOURCE_SIZE];
+        if (condition_has_alarm(agent, ipvs_session_alarm(), ipvs_resource(&own, resource),
+                                own.routing.sessions[i].name, NULL))
+            own.routing.alarmed |= UINT64_C(1) << i;
+    }
+    publish(agent, &own, 0);
 }
 
 void ipvs_watch_forget(const struct ipvs_engine *engine)
@@ -176,6 +183,20 @@ static void follow_members(void *arg)
     }
 }
 
+static bool refresh(void *arg, const struct readiness_question *question)
+{
+    const struct ipvs_directors *directors = arg;
+    const int64_t age_ms = (int64_t)((uv_hrtime() - question->since) / 1000000);
+    bool fresh = true;
+    for (size_t i = 0; i < directors->count; i++) {
+        if (!ipvs_inquiry_is_due(ipvs_announcer_keeper(directors->engines[i]->announcer), age_ms))
+            continue;
+        ask_daemon(directors->engines[i]);
+        fresh = false;
+    }
+    return fresh;
+}
+
 /* Starting and stopping. */
 
 struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
@@ -183,7 +204,8 @@ struct ipvs_watch *ipvs_watch_begin(struct ipvs_directors *directors)
     struct ipvs_watch *watch = xcalloc(1, sizeof *watch);
     struct agent *agent = directors->backend->agent;
     directors->holders = ipvs_holders_begin(agent, follow_members, directors);
-    watch->follower = (struct readiness_follower){.changed = follow_members, .arg = directors};
+    watch->follower = (struct readiness_follower){
+        .changed = follow_members, .refresh = refresh, .arg = directors};
     readiness_follow(agent, &watch->follower);
     watch->directors = directors;
     watch->timer = timer_new(directors->backend->loop, watch);

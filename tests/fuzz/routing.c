@@ -8,8 +8,8 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static bool (*const parsers[])(char *, struct ipvs_exports *) = {
-        ipvs_parse_bird_status, ipvs_parse_bird_sessions, ipvs_parse_bird_routes,
-        ipvs_parse_frr_sessions, ipvs_parse_frr_routes};
+        ipvs_parse_bird_status,  ipvs_parse_bird_sessions, ipvs_parse_bird_routes,
+        ipvs_parse_frr_sessions, ipvs_parse_frr_neighbors, ipvs_parse_frr_routes};
     struct ipvs_exports exports = {0};
     struct ip_address address;
     for (size_t i = 0; size && i < sizeof(parsers) / sizeof(*parsers); i++) {

@@ -207,6 +207,30 @@ class Site(contextlib.ExitStack):
     def start_director_bird(self, director):
         self.start_bird(director.name, director.node, with_quick_retry(recipe_of(director)))
 
+    @contextlib.contextmanager
+    def second_router(self):
+        """Gives the line that a director's bird needs for it. No client is behind that router."""
+        node = self.add_node("second", "192.0.2.253")
+        self.start_bird("second", node, ROUTER_CONF.replace(".254", ".253") + "".join(
+            PEER_CONF.splitlines()[1].replace("N ", f"{one.number} ") for one in self.directors))
+        yield ("protocol bgp from uplink { neighbor 192.0.2.253 as 64512; "
+               "ipv4 { import none; export all; }; }\n")
+        self.kill_daemons("second")
+        self.network.switch.ip("link del to-second")
+
+    @contextlib.contextmanager
+    def without_sessions(self, *names, router="router"):
+        """A router ends some sessions. Each director has one for each family, in their order."""
+        def order(verb):
+            for name in names:
+                subprocess.run(["birdc", "-s", self.folder / f"{router}.ctl", verb, name],
+                               check=True, stdout=subprocess.DEVNULL)
+        order("disable")
+        try:
+            yield
+        finally:
+            order("enable")
+
     def configuration(self, timers="delay-loop 1 timeout 30"):
         """The manual's lines for 'noria configure', with all real servers and quicker checks."""
         return manual("noria set virtual-server web address").replace("noria ", "").replace(
@@ -293,6 +317,15 @@ def talking(connections, pause=0.1, seconds=30):
         done.set()
         talker.join()
     losses.append(count_lost(connections, seconds))
+
+
+def warnings_of_move(director):
+    """What a dry run of a maintenance says about routes."""
+    with director.session() as session:
+        reply = session.rpc('<begin-maintenance xmlns="urn:noria:yang:noria-device-group">'
+                            "<dry-run>true</dry-run></begin-maintenance>")
+    assert "rpc-error" not in reply, reply
+    return "\n".join(re.findall(r"The move takes the last route[^<]*", reply))
 
 
 def set_reachable(director, reachable, reals=REALS):

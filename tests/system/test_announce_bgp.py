@@ -10,7 +10,7 @@ import pytest
 
 from cli import follow_advice
 from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, manual, recipe_of,
-                  set_reachable, shell)
+                  set_reachable, shell, warnings_of_move)
 from group import wait_until_whole
 from manual import real_server_commands
 from netconf import wait_for
@@ -219,6 +219,13 @@ def test_announce_works_with_frr(site):
     wait_for_diagnosis(bravo, "a neighbour gets the route")
     connections = site.connect(20)
     assert carried(bravo, connections) and count_lost(connections) == 0
+    assert warnings_of_move(alpha) == warnings_of_move(bravo) == ""
+    with site.without_sessions("bgp1", "bgp3"):
+        wait_for(lambda: "routing-session-down" in bravo.alarms(), "the alarm", pause=1)
+        wait_for(lambda: "No member serves the route" in bravo.noria().out, "the outage", pause=1)
+    site.wait_for_hops(alpha, bravo)
+    for one in site.directors:
+        wait_for_diagnosis(one, "a neighbour gets the route")
     bravo.do("drain", "--director")
     site.wait_for_hops(alpha)
     bravo.do("configure", text="delete virtual-server web bind-address\ncommit\n"

@@ -10,7 +10,7 @@ import pytest
 
 from cli import noria
 from director import director, directors, run
-from netconf import real, server, servers, wait_for
+from netconf import real, server, servers, stays, wait_for
 from test_announce import ANNOUNCE, BIND, ONE, TWO, offering, order, reach
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
@@ -44,16 +44,25 @@ def test_verdict_needs_a_routing_daemon_for_an_offer(session, tmp_path):
         wait_until_well(session)
         bird.send_signal(signal.SIGSTOP)
         assert wait_until_not_well(session).find("routing-daemon-down").is_alarm
-        assert "bird is stopped" in find_text()
+        assert "bird is stopped" in find_text() and Verdict(session).status == "warning"
         bird.kill()
         bird.wait()
         wait_for(lambda: "no routing daemon runs" in find_text(), "the daemon's end")
+        wait_for(lambda: Verdict(session).status == "critical", "the outage", pause=0.5)
         order(session, "drain")
         wait_until_well(session)
         order(session, "resume")
         wait_for(find_text, "the offer without a daemon")
         start(stack)
         wait_until_well(session)
+
+
+@pytest.mark.release
+def test_verdict_only_warns_if_it_has_never_seen_a_routing_daemon(session):
+    """One that the agent does not know may announce the route."""
+    session.set(offered())
+    assert wait_until_not_well(session).find("routing-daemon-down")
+    stays(lambda: Verdict(session).status == "warning", "the warning", 8, 1)
 
 
 def test_verdict_has_no_alarm_through_commits_orders_and_a_start(daemon):

@@ -6,10 +6,11 @@ import signal
 
 import pytest
 
-from ecmp import (ADDRESS, REALS, Site, carried, count_lost, recipe_of, set_reachable, shell,
-                  talking, with_quick_retry)
+from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, recipe_of, set_reachable,
+                  shell, talking, warnings_of_move, with_quick_retry)
 from group import wait_until_whole
 from netconf import stays, wait_for
+from verdict import Verdict
 
 pytestmark = pytest.mark.kernel
 
@@ -43,6 +44,29 @@ def wait_for_readiness(member, **wanted):
         wait_for(lambda: wanted.items() <= told("readiness").items(), str(wanted), pause=0.3)
     except AssertionError as error:
         raise AssertionError(f"{told('reason')}\n{member.log()[-1500:]}") from error
+
+
+def read_status(member):
+    with member.session() as session:
+        return Verdict(session)
+
+
+def wait_for_status(member, status, kind=None):
+    def is_reached():
+        found = read_status(member)
+        return found.status == status and (not kind or any(
+            (one.kind, one.status) == (kind, status) for one in found.conditions))
+    try:
+        wait_for(is_reached, f"{member.name} to be {status}", pause=0.5)
+    except AssertionError as error:
+        raise AssertionError(read_status(member)) from error
+
+
+def read_sessions(member):
+    """The metric of each session."""
+    data = member.read('<metrics xmlns="urn:noria:yang:noria-metrics"><metric>'
+                       "<name>routing-session-established</name></metric></metrics>")
+    return {one.findtext("resource"): one.findtext("number") for one in data.iter("sample")}
 
 
 def diagnosis(member):
@@ -145,6 +169,98 @@ def test_readiness_warns_of_a_member_that_could_not_export(site, directors):
     configure_bird(site, bravo, recipe_of(bravo))
     wait_for(lambda: not bravo.noria("resume", "--director").status, "its readiness", pause=2)
     site.wait_for_hops(alpha, bravo)
+
+
+def test_a_route_that_no_member_announces_is_an_outage(site, directors):
+    """The routes stay, so that they return with the sessions."""
+    with site.without_sessions("bgp1", "bgp3"):
+        for one in directors:
+            wait_for_status(one, "critical", "service-unserved")
+            assert "not exported, offered" in one.noria("servers").out
+            assert ADDRESS in shell(one.node, "ip route show table 110")
+    for one in directors:
+        wait_for_status(one, "well")
+
+
+@pytest.mark.release
+def test_an_address_that_no_member_announces_is_an_outage(site, directors):
+    """The virtual server's other address keeps its route."""
+    alpha, bravo = directors
+    alpha.do("configure", text="".join(f"set virtual-server both {line}\n" for line in (
+        f"member four address {ADDRESS}:81", f"member six address [{ADDRESS_SIX}]:81",
+        f"real-server {REALS[0]}:81 forwarding-method tun", "bind-address interface lo",
+        "announce")) + "commit\n")
+    site.wait_for_hops(alpha, bravo, address=ADDRESS_SIX)
+    wait_for(lambda: all("a neighbour gets" in one.noria("diagnose", "both").out
+                         for one in directors), "the exports", pause=1)
+    with site.without_sessions("bgp4"):
+        wait_for_status(bravo, "warning", "routing-session-down")
+        stays(lambda: read_status(bravo).status == "warning", "the warning", 6, 1)
+        with site.without_sessions("bgp2"):
+            for one in directors:
+                wait_for_status(one, "critical", "not-exported")
+    alpha.do("configure", text="delete virtual-server both\ncommit\n")
+    for one in directors:
+        wait_for_status(one, "well")
+
+
+@pytest.fixture(name="uplinks")
+def fixture_uplinks(site, directors):
+    """Each director's session bgp3 leads to a second router."""
+    with site.second_router() as uplink:
+        for one in directors:
+            configure_bird(site, one, recipe_of(one) + uplink)
+        for one in directors:
+            wait_for(lambda one=one: read_sessions(one).get("main bgp3") == "1", "the uplink",
+                     pause=0.5)
+        yield
+        for one in directors:
+            configure_bird(site, one, recipe_of(one))
+
+
+def test_a_move_warns_that_it_takes_the_last_route_of_a_neighbour(site, directors, uplinks):
+    alpha, bravo = directors
+    assert warnings_of_move(alpha) == ""
+    shell(bravo.node, f"birdc -s {site.folder}/bravo.ctl disable bgp3")
+    wait_for(lambda: f"route to {ADDRESS} from the neighbour 192.0.2.253" in
+             warnings_of_move(alpha), "the warning")
+    assert warnings_of_move(bravo) == ""
+    assert read_sessions(bravo)["main bgp3"] == "0"
+    wait_for(lambda: read_status(bravo).is_settled(), "a status without the session", pause=0.5)
+
+
+@pytest.mark.release
+def test_a_lost_session_is_a_warning_until_it_is_disabled(site, directors, uplinks):
+    """The sessions for IPv6 have carried no route since the restart."""
+    def restart(member):
+        member.restart()
+        wait_until_whole(alpha, bravo)
+        wait_for(lambda: read_sessions(member), "the sessions", pause=0.5)
+
+    alpha, bravo = directors
+    restart(alpha)
+    with site.without_sessions("bgp2", router="second"), site.without_sessions("bgp2"):
+        wait_for_status(bravo, "warning", "routing-session-down")
+        assert read_sessions(alpha)["main bgp2"] == "0"
+        wait_for_status(alpha, "well")
+        restart(bravo)
+        wait_for_status(bravo, "warning", "routing-session-down")
+        shell(bravo.node, f"birdc -s {site.folder}/bravo.ctl disable bgp3")
+        wait_for_status(bravo, "well")
+
+
+@pytest.mark.release
+def test_a_take_back_awaits_the_export(site, directors):
+    alpha, bravo = directors
+    bravo.do("group", "hand-over")
+    configure_bird(site, bravo, recipe_of(bravo).replace("export all", "export none"))
+    bravo.do("call", "end-maintenance")
+    wait_for(lambda: "does not export" in bravo.noria("group", COLUMNS="400").out, "the wait")
+    assert alpha.noria("group", "hand-over").status
+    configure_bird(site, bravo, recipe_of(bravo))
+    site.wait_for_hops(alpha, bravo)
+    for one in directors:
+        wait_for_status(one, "well")
 
 
 def test_a_router_id_of_several_directors_is_found(site, directors):

@@ -45,6 +45,28 @@ static void only_a_protocol_with_a_neighbour_is_established(void **state)
     assert_string_equal(exports.sessions[2].state, "Active");
 }
 
+static void only_an_operator_disables_a_session(void **state)
+{
+    struct ipvs_exports bird = {0}, frr = {0};
+    char protocols[] = "1002-bgp1 BGP --- down  05:43:29.442\n"
+                       "1006-  BGP state:          Down\n"
+                       "     Last error:       \n"
+                       "1002-bgp2 BGP --- down  05:43:29.442  Automatic shutdown: Route limit\n"
+                       "1006-  BGP state:          Down\n"
+                       "     Last error:       Automatic shutdown: Route limit exceeded\n"
+                       "1002-bgp3 BGP --- start 05:43:29.442  Active\n"
+                       "0000 \n";
+    char summary[] = "{\"ipv6Unicast\": {\"peers\": {\"a\": {\"state\": \"Idle (Admin)\"},"
+                     "\"b\": {\"state\": \"Idle (PfxCt)\"}, \"c\": {\"state\": \"Active\"}}}}";
+    assert_true(ipvs_parse_bird_sessions(protocols, &bird));
+    assert_true(ipvs_parse_frr_sessions(summary, &frr));
+    assert_true(bird.count == 3 && frr.count == 3);
+    for (size_t i = 0; i < 3; i++) {
+        assert_int_equal(bird.sessions[i].disabled, i == 0);
+        assert_int_equal(frr.sessions[i].disabled, i == 0);
+    }
+}
+
 static void an_error_is_not_an_empty_list(void **state)
 {
     struct ipvs_exports exports = {0};
@@ -60,6 +82,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_aggregate_counts_and_a_default_route_does_not),
         cmocka_unit_test(only_a_protocol_with_a_neighbour_is_established),
+        cmocka_unit_test(only_an_operator_disables_a_session),
         cmocka_unit_test(an_error_is_not_an_empty_list),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,6 +13,7 @@
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/judge.h"
 #include "backends/ipvs/model/nat_ports.h"
+#include "backends/ipvs/routes/exports.h"
 #include "tests/unit/given_judgement.h"
 
 #include <cmocka.h> /* its macro fail() hides base/outcome.h's function */
@@ -131,6 +132,11 @@ static void an_offer_is_well_only_when_it_is_made_or_the_director_explains_it(vo
     server.offer = IPVS_OFFER_WAITING;
     server.offer_waited = 60000;
     assert_string_equal(judge_server(), "not-offered");
+    server.offer = IPVS_OFFER_OFFERED;
+    server.unexported = true;
+    assert_string_equal(judge_server(), "not-exported?");
+    server.abandoned = true;
+    assert_string_equal(judge_server(), "not-exported+");
 }
 
 static void a_standby_has_lesser_faults(void **state)
@@ -156,6 +162,20 @@ static void only_a_routing_daemon_that_runs_is_well(void **state)
                 IPVS_TOPIC_ROUTING,
                 .routing = {.needed = true, .offers = true, .state = states[i], .daemon = "bird"}}),
             i < 3 ? "" : "routing-daemon-down");
+}
+
+static void only_a_session_that_has_carried_routes_is_missed(void **state)
+{
+    for (unsigned bits = 0; bits < 8; bits++) {
+        const struct ipvs_session session = {"bgp1", .carrier = bits & 1, .established = bits & 2,
+                                             .disabled = bits & 4};
+        assert_string_equal(
+            judge((struct ipvs_observation){IPVS_TOPIC_ROUTING, .routing = {.needed = true,
+                                                                            .state = 'S',
+                                                                            .sessions = &session,
+                                                                            .session_count = 1}}),
+            bits == 1 ? "routing-session-down" : "");
+    }
 }
 
 static void shortages_have_two_thresholds(void **state)
@@ -245,6 +265,7 @@ int main(void)
         WITH_SERVER(an_offer_is_well_only_when_it_is_made_or_the_director_explains_it),
         WITH_SERVER(a_standby_has_lesser_faults),
         cmocka_unit_test(only_a_routing_daemon_that_runs_is_well),
+        cmocka_unit_test(only_a_session_that_has_carried_routes_is_missed),
         cmocka_unit_test(shortages_have_two_thresholds),
         cmocka_unit_test(each_source_address_has_its_ports),
         cmocka_unit_test(rules_are_well_only_in_place),

@@ -82,6 +82,18 @@ struct ipvs_titles ipvs_holders_of(const struct ipvs_holders *holders, const cha
     return titles;
 }
 
+json_t *ipvs_holders_collect(const struct ipvs_holders *holders, const char *key,
+                             const char *address)
+{
+    json_t *values = json_array();
+    for (size_t i = 0; i < holders->count; i++) {
+        json_t *value = json_object_get(json_object_get(holders->members[i].told, key), address);
+        if (value && holders->members[i].id != holders->self)
+            json_array_append(values, value);
+    }
+    return values;
+}
+
 void ipvs_holders_forget(struct ipvs_holders *holders, const char *director, const char *address)
 {
     for (size_t i = 0; i < holders->count; i++)

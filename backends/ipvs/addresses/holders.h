@@ -65,6 +65,13 @@ void ipvs_holders_refresh(struct ipvs_holders *holders);
 struct ipvs_titles ipvs_holders_of(const struct ipvs_holders *holders, const char *director,
                                    const char *address);
 
+/**
+ * Return a new array with what each other member has told about an address.
+ * @param key What that member gave to ipvs_holders_tell() in place of a director's name.
+ */
+struct json_t *ipvs_holders_collect(const struct ipvs_holders *holders, const char *key,
+                                    const char *address);
+
 /** Discard the members' reports of an address, after probes have shown that none of them has it. */
 void ipvs_holders_forget(struct ipvs_holders *holders, const char *director, const char *address);
 

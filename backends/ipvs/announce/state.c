@@ -163,3 +163,38 @@ const struct metric_source ipvs_announce_metrics = {
     .costly = true,
     .read = read_metrics,
 };
+
+static enum outcome read_sessions(struct backend *backend, const struct snapshot *running,
+                                  struct metric_table *table, struct error *err)
+{
+    size_t count;
+    struct ipvs_engine **engines = ipvs_directors_take(backend->data, &count);
+    for (size_t i = 0; i < count; i++) {
+        struct ipvs_keeper *keeper = ipvs_announcer_keeper(engines[i]->announcer);
+        uv_mutex_lock(&keeper->lock);
+        table->partial |= keeper->routing && keeper->routing->error;
+        for (size_t k = 0; keeper->routing && k < keeper->routing->exports.count; k++) {
+            const struct ipvs_session *session = &keeper->routing->exports.sessions[k];
+            double *row =
+                metric_table_add(table, (const char *[]){engines[i]->name, session->name});
+            row[0] = metric_whole(session->established);
+            row[1] = metric_whole(session->disabled);
+        }
+        uv_mutex_unlock(&keeper->lock);
+    }
+    ipvs_directors_give(engines, count);
+    return DONE;
+}
+
+static const struct metric session_metrics[] = {
+    {"established", NULL, METRIC_GAUGE, "1 while the routing daemon's session is up.", false},
+    {"disabled", NULL, METRIC_GAUGE, "1 while an operator has shut the session down.", false},
+    {0},
+};
+
+const struct metric_source ipvs_session_metrics = {
+    .resource = "routing-session",
+    .labels = (const char *const[]){"director", "session", NULL},
+    .metrics = session_metrics,
+    .read = read_sessions,
+};

@@ -34,4 +34,7 @@ const char *ipvs_announce_explain(struct ipvs_engine *engine, enum ipvs_offer_st
 /** The metrics of announced routes, with a row for each virtual server that announces. */
 extern const struct metric_source ipvs_announce_metrics;
 
+/** The metrics of the routing daemons, with a row for each session. */
+extern const struct metric_source ipvs_session_metrics;
+
 #endif

@@ -9,6 +9,7 @@
 #include "agent/replica/peers.h"
 #include "agent/steering/steering.h"
 #include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/neighbours.h"
 #include "backends/ipvs/director/part.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/model/desired.h"
@@ -77,6 +78,8 @@ static void note_drift(void *arg, const char *text)
 static void pass_on(void *arg, const struct ipvs_observation *observation)
 {
     const struct ipvs_announcer *announcer = arg;
+    if (observation->topic == IPVS_TOPIC_ROUTING)
+        ipvs_neighbours_review(announcer->engine);
     ipvs_directors_report(announcer->engine->directors, observation);
 }
 

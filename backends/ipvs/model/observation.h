@@ -95,6 +95,10 @@ struct ipvs_routing_observation {
     const char *address; /**< The address of one unexported route. */
     /** The daemon's router ID if that is an announced virtual address, otherwise NULL. */
     const char *virtual_id;
+    bool mute;                           /**< The daemon's sessions are unknown. */
+    const struct ipvs_session *sessions; /**< See ../routes/exports.h. */
+    size_t session_count;
+    uint64_t alarmed; /**< A bit for each session whose alarm is active. Set by ../watch.c. */
 };
 
 /** One observation about a director. `topic` selects the field of the union. */

@@ -49,11 +49,33 @@ bool ipvs_route_is_admitted(struct agent *agent, const struct ipvs_book_route *r
     return true;
 }
 
+static bool is_held(const struct ipvs_book_route *route)
+{
+    return route->held;
+}
+
+static bool may_reach_neighbour(const struct ipvs_book_route *route)
+{
+    return route->held && !route->unannounced_since;
+}
+
+static bool has_route(const struct ipvs_offer *offer,
+                      bool (*counts)(const struct ipvs_book_route *route))
+{
+    for (size_t i = offer->count; i-- && offer->status <= IPVS_OFFER_WAITING;)
+        if (counts(offer->claims[i].route))
+            return true;
+    return false;
+}
+
+bool ipvs_offer_serves(const struct ipvs_offer *offer)
+{
+    return has_route(offer, may_reach_neighbour);
+}
+
 bool ipvs_offer_tell_serving(struct agent *agent, const struct ipvs_offer *offer)
 {
-    bool serves = false;
-    for (size_t i = offer->count; i-- && !serves && offer->status <= IPVS_OFFER_WAITING;)
-        serves = offer->claims[i].route->held;
+    const bool serves = ipvs_offer_serves(offer);
     readiness_set_serving(agent, SERVICE_ROUTE, offer->name, serves);
     return serves;
 }
@@ -61,7 +83,7 @@ bool ipvs_offer_tell_serving(struct agent *agent, const struct ipvs_offer *offer
 void ipvs_route_tell_serving(struct agent *agent, const struct ipvs_book_route *route)
 {
     for (const struct ipvs_claim *claim = route->claims; claim; claim = claim->next)
-        if (route->held && claim->offer->status <= IPVS_OFFER_WAITING)
+        if (may_reach_neighbour(route) && claim->offer->status <= IPVS_OFFER_WAITING)
             readiness_set_serving(agent, SERVICE_ROUTE, claim->offer->name, true);
         else
             ipvs_offer_tell_serving(agent, claim->offer);
@@ -79,6 +101,8 @@ static enum ipvs_offer_status ask_readiness(struct agent *agent, struct ipvs_off
      * Do not withdraw a route for lack of readiness if the routing daemon does not export it. Such
      * a route attracts no clients, and must stay so that the fault remains visible.
      */
+    if (!serves && has_route(offer, is_held))
+        return IPVS_OFFER_OFFERED;
     if (!readiness_allows(agent, SERVICE_ROUTE, offer->name,
                           offer->tracks && ipvs_book_export(offer) != IPVS_EXPORT_NO))
         return IPVS_OFFER_NOT_READY;

@@ -34,14 +34,17 @@ enum ipvs_offer_status ipvs_offer_by_readiness(struct agent *agent, struct ipvs_
                                                bool known);
 
 /**
- * Report to agent/readiness whether the kernel has a route for the virtual server `offer`. Return
- * the reported value.
+ * Return whether the kernel has a route for the virtual server `offer` that may reach a neighbour.
+ * A route whose export is unknown counts.
  */
+bool ipvs_offer_serves(const struct ipvs_offer *offer);
+
+/** Report the result of ipvs_offer_serves() to agent/readiness, and return it. */
 bool ipvs_offer_tell_serving(struct agent *agent, const struct ipvs_offer *offer);
 
 /**
- * After a route was added or removed, report to agent/readiness whether each virtual server that
- * uses the route is served.
+ * After a change of a route or of its export, report to agent/readiness whether each virtual server
+ * that uses the route is served.
  */
 void ipvs_route_tell_serving(struct agent *agent, const struct ipvs_book_route *route);
 

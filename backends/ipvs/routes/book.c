@@ -184,6 +184,8 @@ void ipvs_book_explain(const struct ipvs_offer *offer, struct ipvs_offer_cause *
 {
     size_t at = 0;
     *cause = (struct ipvs_offer_cause){.export = ipvs_book_export(offer)};
+    for (size_t i = 0; i < offer->count; i++)
+        cause->abandoned |= offer->claims[i].route->abandoned;
     while (at < offer->count && outcome_of(&offer->claims[at]) == IPVS_OFFER_OFFERED)
         at++;
     if (at == offer->count)

@@ -53,6 +53,11 @@ struct ipvs_book_route {
     bool moves;    /**< The address was on another node, which has stopped serving it. */
     int64_t added; /**< When the agent last added the route, in milliseconds_now() time. */
     enum ipvs_export export;
+    uint64_t sessions; /**< A bit for each session of the last query that exports the route. */
+    /** Since when the route is known to reach no neighbour, in milliseconds_now() time, or 0. */
+    int64_t unannounced_since;
+    /** No other member announces it either, and no outage clock reports that. */
+    atomic_bool abandoned;
     bool guarded; /**< noria-guard may remove the route if the agent dies or hangs. */
     bool queued;
     struct ipvs_book_route *next_queued;

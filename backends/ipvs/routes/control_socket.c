@@ -130,9 +130,17 @@ static int ask(const struct dialogue *dialogue, const char *command,
     return error;
 }
 
+/* Give a session the prefixes that have just been parsed. */
+static void assign_prefixes(struct ipvs_exports *exports, struct ipvs_session *session)
+{
+    session->prefixes = exports->prefixes;
+    exports->prefixes = (struct ipvs_prefixes){0};
+    ipvs_prefixes_sort(&session->prefixes);
+}
+
 static int ask_bird(const struct dialogue *dialogue)
 {
-    const struct ipvs_exports *exports = dialogue->exports;
+    struct ipvs_exports *exports = dialogue->exports;
     char command[COMMAND_SIZE];
     int error = ask(dialogue, "", NULL);
     if (!error)
@@ -143,16 +151,19 @@ static int ask_bird(const struct dialogue *dialogue)
         snprintf(command, sizeof command, "show route export '%.64s'\n", exports->sessions[i].name);
         if (exports->sessions[i].established)
             error = ask(dialogue, command, ipvs_parse_bird_routes);
+        assign_prefixes(exports, &exports->sessions[i]);
     }
     return error;
 }
 
 static int ask_frr(const struct dialogue *dialogue)
 {
-    const struct ipvs_exports *exports = dialogue->exports;
+    struct ipvs_exports *exports = dialogue->exports;
     char command[COMMAND_SIZE];
     int error = ask(dialogue, "show bgp summary json", ipvs_parse_frr_sessions);
-    for (size_t i = 0; i < exports->count; i++)
+    if (!error)
+        error = ask(dialogue, "show bgp neighbors json", ipvs_parse_frr_neighbors);
+    for (size_t i = 0; i < exports->count; i++) {
         for (int version = 4; version <= 6 && exports->sessions[i].established && !error;
              version += 2) {
             snprintf(command, sizeof command,
@@ -160,6 +171,8 @@ static int ask_frr(const struct dialogue *dialogue)
                      exports->sessions[i].name);
             error = ask(dialogue, command, ipvs_parse_frr_routes);
         }
+        assign_prefixes(exports, &exports->sessions[i]);
+    }
     return error;
 }
 
@@ -187,6 +200,5 @@ int ipvs_ask_routing_daemon(pid_t process, const char *name, const atomic_bool *
                       : dialogue.frr ? ask_frr(&dialogue)
                                      : ask_bird(&dialogue);
     close(dialogue.fd);
-    ipvs_prefixes_sort(&exports->prefixes);
     return error;
 }

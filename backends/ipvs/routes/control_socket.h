@@ -14,7 +14,7 @@
  * Query a routing daemon, with a timeout of five seconds.
  * @param name The name of the daemon's process.
  * @param stop Cancels the query when it becomes true.
- * @param exports Must be empty. The caller must clear its prefixes, even after an error.
+ * @param exports Must be empty. The caller must clear its sessions' prefixes, even after an error.
  * @return 0 or an errno, which is ENOTSUP if the daemon or its routing protocol is not supported.
  */
 int ipvs_ask_routing_daemon(pid_t process, const char *name, const atomic_bool *stop,

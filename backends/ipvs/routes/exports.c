@@ -64,10 +64,18 @@ static void add_prefix(struct ipvs_exports *exports, const char *text)
 }
 
 /* Store a router ID. frr reports 0.0.0.0 while it has none. `text` may be NULL. */
-static void set_router_id(struct ipvs_exports *exports, const char *text)
+static void set_router_id(char id[16], const char *text)
 {
     if (ip_family(text) == AF_INET && strcmp(text, "0.0.0.0") != 0)
-        snprintf(exports->router_id, sizeof exports->router_id, "%.15s", text);
+        snprintf(id, 16, "%.15s", text);
+}
+
+/* On point-to-point links, each member knows a router by another address. */
+const char *ipvs_session_peer(const struct ipvs_session *session)
+{
+    if (*session->peer_id)
+        return session->peer_id;
+    return *session->neighbor ? session->neighbor : session->name;
 }
 
 /* Parsing bird's replies. */
@@ -93,7 +101,7 @@ bool ipvs_parse_bird_status(char *reply, struct ipvs_exports *exports)
     long code = -1;
     for (const char *line; (line = next_line(&reply, &code));)
         if (sscanf(line, "Router ID is %31s", word) == 1)
-            set_router_id(exports, word);
+            set_router_id(exports->router_id, word);
     return code == BIRD_STATUS_END;
 }
 
@@ -118,6 +126,7 @@ bool ipvs_parse_bird_sessions(char *reply, struct ipvs_exports *exports)
                 return false;
             copy_word(session->state, sizeof session->state, word);
             session->established = !strcmp(word, "up") && !strstr(line, " Alone");
+            session->disabled = !strcmp(word, "down");
         } else if (code != BIRD_DETAILS || !session) {
             continue;
         } else if (sscanf(line, " BGP state: %79s", word) == 1) {
@@ -126,7 +135,11 @@ bool ipvs_parse_bird_sessions(char *reply, struct ipvs_exports *exports)
         } else if (sscanf(line, " Neighbor address: %79s", word) == 1) {
             copy_word(session->neighbor, sizeof session->neighbor, word);
         } else if (sscanf(line, " Router ID: %79s", word) == 1) {
-            set_router_id(exports, word);
+            set_router_id(exports->router_id, word);
+        } else if (sscanf(line, " Neighbor ID: %79s", word) == 1) {
+            set_router_id(session->peer_id, word);
+        } else if (sscanf(line, " Last error: %79s", word) == 1) {
+            session->disabled = false; /* bird itself has shut it down, as at a route limit. */
         }
     }
     return code == 0;
@@ -148,7 +161,7 @@ static bool add_peers(struct ipvs_exports *exports, json_t *family)
 {
     json_t *peers = json_object_get(family, "peers"), *peer;
     const char *name;
-    set_router_id(exports, json_string_value(json_object_get(family, "routerId")));
+    set_router_id(exports->router_id, json_string_value(json_object_get(family, "routerId")));
     json_object_foreach(peers, name, peer)
     {
         const char *state = json_string_value(json_object_get(peer, "state"));
@@ -158,6 +171,7 @@ static bool add_peers(struct ipvs_exports *exports, json_t *family)
         copy_word(session->neighbor, sizeof session->neighbor, name);
         copy_word(session->state, sizeof session->state, state);
         session->established = !strcmp(state, "Established");
+        session->disabled = strstr(state, "(Admin)");
     }
     return true;
 }
@@ -167,6 +181,17 @@ bool ipvs_parse_frr_sessions(char *reply, struct ipvs_exports *exports)
     json_auto_t *json = json_loads(reply, 0, NULL);
     return json_is_object(json) && add_peers(exports, json_object_get(json, "ipv4Unicast")) &&
            add_peers(exports, json_object_get(json, "ipv6Unicast"));
+}
+
+bool ipvs_parse_frr_neighbors(char *reply, struct ipvs_exports *exports)
+{
+    json_auto_t *json = json_loads(reply, 0, NULL);
+    for (size_t i = 0; i < exports->count; i++) {
+        const json_t *peer = json_object_get(json, exports->sessions[i].name);
+        set_router_id(exports->sessions[i].peer_id,
+                      json_string_value(json_object_get(peer, "remoteRouterId")));
+    }
+    return true; /* Without an ID, the neighbour's address serves. */
 }
 
 bool ipvs_parse_frr_routes(char *reply, struct ipvs_exports *exports)

@@ -1,11 +1,14 @@
 #include "backends/ipvs/routes/inquiry.h"
 
 #include <errno.h>
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/replica/peers.h"
+#include "backends/ipvs/routes/admission.h"
 #include "backends/ipvs/routes/control_socket.h"
 #include "backends/ipvs/routes/routing_daemon.h"
 #include "base/milliseconds.h"
@@ -20,6 +23,9 @@
 /* How long the routing daemon may take to export a new route. */
 #define LEARNING_MS 1000
 
+/* How long a question of readiness waits for the daemon. A planned move waits twice as long. */
+#define REFRESH_MS 1500
+
 struct ipvs_inquiry {
     struct ipvs_keeper *keeper;
     uv_thread_t thread;
@@ -27,7 +33,6 @@ struct ipvs_inquiry {
     atomic_bool stop;
     char wanted[16];
     struct namespace_id namespace;
-    int64_t began;
     /* Only the query's thread uses the following field until that thread has ended. */
     struct ipvs_routing *routing; /* Owned. */
 };
@@ -55,31 +60,95 @@ static void inquire(void *arg)
 }
 
 /*
+ * Whether a route that no session exports is known to reach no neighbour. A daemon without any
+ * session may stand beside the one that does the work, and so may no known daemon at all. The
+ * neighbours of a stopped daemon keep its routes for some time.
+ */
+static bool is_conclusive(const struct ipvs_keeper *keeper)
+{
+    const struct ipvs_routing *routing = keeper->routing;
+    if (!routing || !keeper->had_daemon)
+        return false;
+    return !routing->error ||
+           (routing->error == ESRCH && routing->state != 'T' && routing->state != 't');
+}
+
+/* Return a bit for each session that exports the route to an address. */
+static uint64_t find_sessions(const struct ipvs_routing *routing, const struct ip_address *address)
+{
+    uint64_t sessions = 0;
+    for (size_t i = 0; routing && i < routing->exports.count; i++)
+        if (ipvs_prefixes_have(&routing->exports.sessions[i].prefixes, address))
+            sessions |= UINT64_C(1) << i;
+    return sessions;
+}
+
+/* Set the export status of a route. Without a session, a new route need not wait for its export. */
+static void mark_route(const struct ipvs_keeper *keeper, struct ipvs_book_route *route)
+{
+    struct ipvs_routing *routing = keeper->routing;
+    const bool isolated = is_conclusive(keeper) && !routing->established;
+    if (!routing || (routing->error && routing->error != ESRCH) || !route->held)
+        route->export = IPVS_EXPORT_UNKNOWN;
+    else if (route->sessions)
+        route->export = IPVS_EXPORT_YES;
+    else if (isolated || routing->began - route->added >= LEARNING_MS)
+        route->export = IPVS_EXPORT_NO;
+    else
+        routing->learning = true;
+    if (!isolated && !(is_conclusive(keeper) && route->export == IPVS_EXPORT_NO))
+        route->unannounced_since = 0;
+    else if (!route->unannounced_since || !route->held)
+        route->unannounced_since = milliseconds_now();
+}
+
+/*
  * Set the export status of each route from the daemon's reply, and count the unexported routes in
  * `seen`. Also note there whether the router ID is a route's address. Call it with keeper->lock
  * held.
- * @param began When the daemon was queried.
+ * @return A bit for each session that exports any of the routes.
  */
-static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
-                        struct ipvs_routing_observation *seen, char address[INET6_ADDRSTRLEN])
+static uint64_t mark_routes(struct ipvs_keeper *keeper, struct ipvs_routing_observation *seen,
+                            char address[INET6_ADDRSTRLEN])
 {
     const struct ipvs_routing *routing = keeper->routing;
     struct ip_address id;
     const bool has_id = routing && ipvs_prefix_parse(routing->exports.router_id, &id);
+    uint64_t sessions = 0;
     IPVS_EACH_ROUTE(&keeper->book, route) {
         const struct ip_address prefix = ip_of_octets((int)route->key.family, route->key.address);
         seen->offers |= route->held;
         if (has_id && ip_equal(id, prefix))
             seen->virtual_id = routing->exports.router_id;
-        if (!routing || (routing->error && routing->error != ESRCH) || !route->held)
-            route->export = IPVS_EXPORT_UNKNOWN;
-        else if (ipvs_prefixes_have(&routing->exports.prefixes, &prefix))
-            route->export = IPVS_EXPORT_YES;
-        else if (began - route->added >= LEARNING_MS)
-            route->export = IPVS_EXPORT_NO;
+        route->sessions = route->held ? find_sessions(routing, &prefix) : 0;
+        sessions |= route->sessions;
+        mark_route(keeper, route);
         if (route->export == IPVS_EXPORT_NO && !seen->unexported++)
             seen->address = ipvs_routes_text(&route->key, address);
     }
+    return sessions;
+}
+
+/* @param exporting The result of mark_routes(). */
+static void mark_carriers(struct ipvs_keeper *keeper, uint64_t exporting)
+{
+    for (size_t i = 0; keeper->routing && i < keeper->routing->exports.count; i++) {
+        struct ipvs_session *session = &keeper->routing->exports.sessions[i];
+        if (exporting >> i & 1)
+            json_object_set_new(keeper->carriers, session->name, json_true());
+        session->carrier = json_object_get(keeper->carriers, session->name);
+    }
+}
+
+/* Free the prefixes of all sessions, and return their number. `routing` may be NULL. */
+static size_t drop_prefixes(struct ipvs_routing *routing)
+{
+    size_t count = 0;
+    for (size_t i = 0; routing && i < IPVS_SESSIONS_MAX; i++) {
+        count += routing->exports.sessions[i].prefixes.count;
+        ipvs_prefixes_clear(&routing->exports.sessions[i].prefixes);
+    }
+    return count;
 }
 
 /*
@@ -88,7 +157,7 @@ static void mark_routes(struct ipvs_keeper *keeper, int64_t began,
  * @param routing The result, which `keeper` then owns. NULL means that no routing daemon is
  *     monitored.
  */
-static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing, int64_t began)
+static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing)
 {
     struct ipvs_observation observation = {
         .topic = IPVS_TOPIC_ROUTING, .director = keeper->owner.director, .routing = {0}};
@@ -97,15 +166,18 @@ static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing, in
     uv_mutex_lock(&keeper->lock);
     free(keeper->routing);
     keeper->routing = routing;
-    mark_routes(keeper, began, seen, address);
-    if (routing)
-        ipvs_prefixes_clear(&routing->exports.prefixes);
+    mark_carriers(keeper, mark_routes(keeper, seen, address));
     uv_mutex_unlock(&keeper->lock);
+    IPVS_EACH_OFFER(&keeper->book, offer)
+        ipvs_offer_tell_serving(keeper->owner.backend->agent, offer);
     if (routing) {
         seen->needed = seen->offers || replica_in_group(keeper->owner.backend->agent);
         seen->daemon = *routing->name ? routing->name : NULL;
         seen->state = routing->state;
         seen->isolated = !routing->error && !routing->established;
+        seen->mute = routing->error;
+        seen->sessions = routing->exports.sessions;
+        seen->session_count = routing->exports.count;
     }
     keeper->owner.observed(keeper->owner.arg, &observation);
 }
@@ -113,8 +185,7 @@ static void publish(struct ipvs_keeper *keeper, struct ipvs_routing *routing, in
 static void on_closed(uv_handle_t *done)
 {
     struct ipvs_inquiry *inquiry = done->data;
-    if (inquiry->routing)
-        ipvs_prefixes_clear(&inquiry->routing->exports.prefixes);
+    drop_prefixes(inquiry->routing);
     free(inquiry->routing);
     free(inquiry);
 }
@@ -134,14 +205,24 @@ static void on_done(uv_async_t *done)
 {
     struct ipvs_inquiry *inquiry = done->data;
     struct ipvs_keeper *keeper = inquiry->keeper;
+    struct ipvs_routing *routing = TAKE(inquiry->routing);
     ipvs_inquiry_cancel(keeper);
-    const int64_t pause =
-        inquiry->routing->error == EMSGSIZE
-            ? PAUSE_MOST_MS
-            : (int64_t)inquiry->routing->exports.prefixes.count * PAUSE_PER_ROUTE_MS;
-    keeper->next_inquiry = inquiry->began + (pause < PAUSE_MOST_MS ? pause : PAUSE_MOST_MS);
-    publish(keeper, inquiry->routing, inquiry->began);
-    inquiry->routing = NULL;
+    keeper->had_daemon |= *inquiry->wanted || routing->exports.count;
+    publish(keeper, routing);
+    const int64_t routes = (int64_t)drop_prefixes(routing);
+    keeper->next_inquiry = routing->began + (routing->error == EMSGSIZE
+                                                 ? PAUSE_MOST_MS
+                                                 : MIN(routes * PAUSE_PER_ROUTE_MS, PAUSE_MOST_MS));
+}
+
+bool ipvs_inquiry_is_due(const struct ipvs_keeper *keeper, int64_t age_ms)
+{
+    const struct ipvs_routing *routing = keeper->routing;
+    const int64_t since = milliseconds_now() - age_ms;
+    if (!routing || routing->error || age_ms > REFRESH_MS ||
+        keeper->next_inquiry > since + REFRESH_MS)
+        return false;
+    return routing->began < since || routing->learning;
 }
 
 void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
@@ -151,7 +232,7 @@ void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
         ipvs_inquiry_cancel(keeper);
         /* Also publish the first time, to clear alarms left by an earlier run of the agent. */
         if (keeper->routing || !keeper->next_inquiry)
-            publish(keeper, NULL, 0);
+            publish(keeper, NULL);
         keeper->next_inquiry = milliseconds_now();
         return;
     }
@@ -162,9 +243,9 @@ void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
     inquiry->done.data = inquiry;
     inquiry->keeper = keeper;
     inquiry->namespace = *namespace;
-    inquiry->began = milliseconds_now();
     snprintf(inquiry->wanted, sizeof inquiry->wanted, "%s", wanted ? wanted : "");
     inquiry->routing = xcalloc(1, sizeof *inquiry->routing);
+    inquiry->routing->began = milliseconds_now();
     if (keeper->routing)
         inquiry->routing->process = keeper->routing->process;
     if (!uv_thread_create(&inquiry->thread, inquire, inquiry))

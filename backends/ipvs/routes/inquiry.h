@@ -18,6 +18,13 @@
 void ipvs_inquiry_begin(struct ipvs_keeper *keeper, const char *wanted,
                         const struct namespace_id *namespace);
 
+/**
+ * Return whether a question of readiness should wait for another query. It does not wait for a
+ * daemon that gives no answer, or whose route list is too long to ask for again so soon.
+ * @param age_ms How long ago the question was asked.
+ */
+bool ipvs_inquiry_is_due(const struct ipvs_keeper *keeper, int64_t age_ms);
+
 /** Cancel the running query, if any, and discard its result. Blocks for at most 50 ms. */
 void ipvs_inquiry_cancel(struct ipvs_keeper *keeper);
 

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -287,6 +288,7 @@ void ipvs_keeper_locate(struct ipvs_keeper *keeper, struct ipvs_offer *offer)
 void ipvs_keeper_init(struct ipvs_keeper *keeper, const struct ipvs_keeper_owner *owner)
 {
     *keeper = (struct ipvs_keeper){.owner = *owner, .requests = -1, .failing = true};
+    keeper->carriers = allocated(json_object());
     uv_mutex_init(&keeper->lock);
 }
 
@@ -294,5 +296,6 @@ void ipvs_keeper_clear(struct ipvs_keeper *keeper)
 {
     ipvs_book_clear(&keeper->book);
     free(keeper->routing);
+    json_decref(keeper->carriers);
     uv_mutex_destroy(&keeper->lock);
 }

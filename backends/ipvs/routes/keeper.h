@@ -22,6 +22,8 @@ struct ipvs_routing {
     /** The errno of a failed query, or 0. ESRCH means that the daemon is not running. */
     int error;
     size_t established; /**< The number of established sessions. */
+    int64_t began;      /**< When the query began, by milliseconds_now(). */
+    bool learning;      /**< A route was so new that the daemon may export it in a moment. */
     /**
      * Only the sessions are kept here. Each struct ipvs_book_route stores its own export status.
      */
@@ -82,6 +84,10 @@ struct ipvs_keeper {
      * lock.
      */
     struct ipvs_routing *routing;
+    /** This run of the agent has seen a routing daemon that could announce routes. */
+    bool had_daemon;
+    /** Has a key for each session that has exported a route of the agent. Owned. */
+    struct json_t *carriers;
     struct ipvs_inquiry *inquiry; /**< The running query of the routing daemon, or NULL. */
     int64_t next_inquiry;         /**< When the next query is due, by milliseconds_now(). */
 };

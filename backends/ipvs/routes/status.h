@@ -50,6 +50,7 @@ struct ipvs_offer_cause {
     /** The virtual server that is marked as required and blocks the route to `address`, or "". */
     char holder[IPVS_OFFER_NAME_SIZE];
     enum ipvs_export export;
+    bool abandoned; /**< One of its routes is abandoned (book.h). */
     int64_t waited; /**< Milliseconds for which the virtual server has been WAITING. */
 };
 
