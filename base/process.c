@@ -10,6 +10,9 @@
 /*
  * /proc/PID/stat begins like "17 (bird) S 1 17". The name in parentheses may contain any character.
  */
+/* A flag of the kernel's linux/sched.h, which ps(1) shows as 1. */
+#define PF_FORKNOEXEC 0x40
+
 struct process_stat process_read(pid_t pid)
 {
     char path[32];
@@ -22,7 +25,10 @@ struct process_stat process_read(pid_t pid)
         snprintf(found.name, sizeof(found.name), "%.15s", begin + 1);
         found.state = end[2];
         found.parent = (pid_t)strtol(end + 3, &end, 10);
-        found.group = (pid_t)strtol(end, NULL, 10);
+        found.group = (pid_t)strtol(end, &end, 10);
+        for (int skipped = 0; skipped < 3; skipped++) /* session, tty_nr and tpgid */
+            (void)strtol(end, &end, 10);
+        found.is_fork = strtoul(end, NULL, 10) & PF_FORKNOEXEC;
     }
     free(text);
     return found;

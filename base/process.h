@@ -4,6 +4,7 @@
 #ifndef NORIA_BASE_PROCESS_H
 #define NORIA_BASE_PROCESS_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 /** The first fields of proc_pid_stat(5). All are 0 if there is no such process. */
@@ -11,6 +12,7 @@ struct process_stat {
     char name[16];
     char state; /**< 'S' for sleeping, 'T' for stopped, 'Z' for a zombie, and so on. */
     pid_t parent, group;
+    bool is_fork; /**< It has run no program since its fork, like a subshell. */
 };
 
 /** Read the status of a process. `pid` may be 0, which gives an all-zero result. */

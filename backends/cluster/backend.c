@@ -19,6 +19,7 @@
 #include "backends/cluster/volumes.h"
 #include "backends/cluster/watched.h"
 #include "base/string_match.h"
+#include "base/timer.h"
 
 struct cluster_state *cluster_take_state(struct cluster *cluster)
 {
@@ -140,8 +141,11 @@ static void on_transaction(void *arg, const struct change_set *changes)
 /* The members and their duties count in the cluster's conditions, and in its readiness. */
 static void on_members(void *arg)
 {
-    cluster_observe(arg);
-    cluster_maintenance_follow(arg);
+    struct cluster *cluster = arg;
+    if (cluster->watcher && cluster->engine->hear)
+        cluster->engine->hear(cluster->watcher);
+    cluster_observe(cluster);
+    cluster_maintenance_follow(cluster);
 }
 
 static enum outcome cluster_start(struct backend *backend, const struct snapshot *running,
@@ -154,6 +158,7 @@ static enum outcome cluster_start(struct backend *backend, const struct snapshot
     uv_mutex_init(&cluster->lock);
     uv_timer_init(backend->loop, &cluster->due);
     cluster->due.data = cluster;
+    cluster->servers_due = timer_new(backend->loop, cluster);
     cluster_drift_open(cluster);
     cluster_waiting_open(cluster);
     backend->data = cluster;
@@ -200,6 +205,7 @@ static void cluster_stop(struct backend *backend)
     cluster_engines_close(cluster);
     cluster_waiting_end(cluster);
     cluster_orders_close(cluster);
+    timer_free(cluster->servers_due);
     uv_close((uv_handle_t *)&cluster->due, on_timer_closed);
     uv_close((uv_handle_t *)&cluster->drift.due, on_timer_closed);
     uv_close((uv_handle_t *)&cluster->undo.due, on_timer_closed);

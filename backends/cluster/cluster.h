@@ -83,6 +83,7 @@ struct cluster {
      * Owned.
      */
     struct snapshot *applied;
+    json_t *notes; /**< The last value of cluster_host.tell(), or NULL. Owned. */
     struct cluster_orders orders;
     struct cluster_maintenance maintenance;
     struct cluster_drift drift;
@@ -93,8 +94,9 @@ struct cluster {
     struct transactions_follower follower; /**< Hears of the commits that change volumes. */
     /** Used by the transaction that is being prepared, to wait for a fresh cluster state. */
     struct cluster_waiter preparing;
-    uv_timer_t due;  /**< The timer for the next periodic cluster_observe(). */
-    uv_mutex_t lock; /**< Guards the pointer `state`. */
+    uv_timer_t due;          /**< The timer for the next periodic cluster_observe(). */
+    uv_timer_t *servers_due; /**< The timer that polls for virtual_servers.h. Owned. */
+    uv_mutex_t lock;         /**< Guards the pointer `state`. */
     struct cluster_state *state;
     uint32_t last_number;          /**< The highest number assigned to a resource so far. */
     struct cluster_state *managed; /**< The last state in which the resource manager was running. */

@@ -24,6 +24,7 @@ enum cluster_kind {
     KIND_FILES_DIFFER,
     KIND_QUORUM_LOST,
     KIND_DEVICE_DOWN,
+    KIND_SERVER_DOWN,
     /* The kinds from here to KIND_DRIFT can be evaluated only if the resource manager responds. */
     KIND_MANAGER_DOWN,
     KIND_MANAGER_STUCK,
@@ -48,6 +49,7 @@ enum cluster_kind {
     KIND_RESOURCE_TWICE,
     KIND_RESOURCE_ORPHANED,
     KIND_RESOURCE_UNKNOWN,
+    KIND_RESOURCE_DOUBTED,
     KIND_RESOURCE_UNMANAGED,
     KIND_PRIMARY_MISSING,
     KIND_INSTANCE_MISSING,

@@ -512,7 +512,11 @@ static void judge_state(struct look *look, const struct subject *subject)
                       "Resource %s runs, but is not in the cluster's configuration.", name);
     } else if (resource->twice) {
         judgement_add(judgement, KIND_RESOURCE_TWICE, RESOURCE(name),
-                      "Resource %s runs on several nodes at once.", name);
+                      "Resource %s runs on several nodes at once.%s%s", name,
+                      resource->doubt ? " " : "", resource->doubt ? resource->doubt : "");
+    } else if (resource->doubt) {
+        judgement_add(judgement, KIND_RESOURCE_DOUBTED, RESOURCE(name), "Resource %s: %s", name,
+                      resource->doubt);
     } else if (resource->disabled && resource->managed) {
         judgement_add(judgement, KIND_RESOURCE_STUCK, RESOURCE(name),
                       "Resource %s is to stop, and still runs.", name)

@@ -165,7 +165,7 @@ void cluster_maintenance_follow(void *arg)
     if (!wanted && has_own_order(cluster, local->name))
         give(cluster, local->name, false);
     else if (wanted && local->state == CLUSTER_NODE_ONLINE &&
-             (local->resources ? has_taker : lasts))
+             (local->resources || local->keeps_failed ? has_taker : lasts))
         give(cluster, local->name, true);
 }
 
@@ -225,6 +225,13 @@ struct answer cluster_watch_move(void *arg, const struct move_query *query, stru
     const struct cluster *cluster = arg;
     const struct cluster_state *state = cluster_manager_runs(cluster) ? cluster->state : NULL;
     const struct cluster_resource *moving = state && !query->returns ? find_changing(state) : NULL;
+    const struct cluster_resource *own = cluster_resource_find(state, query->name);
+    const struct cluster_node *keeper =
+        own && own->stranded ? cluster_node_find(state, own->stranded) : NULL;
+    if (keeper && keeper->local == query->returns) {
+        text_printf(what, "the cluster resource %s does not start on %s", own->name, keeper->name);
+        return (struct answer){ANSWER_FAILED, VACANT_SERVICE, 0, NULL};
+    }
     if (!moving)
         return (struct answer){.state = ANSWER_WORKS};
     text_printf(what, "the cluster resource %s is starting or stopping", moving->name);

@@ -17,10 +17,14 @@
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/judge.h"
 #include "backends/cluster/takeover.h"
+#include "backends/cluster/virtual_servers.h"
 #include "backends/cluster/volume_services.h"
 #include "base/milliseconds.h"
 
 #define AGAIN_MS 25000
+
+/* The interval of the looks at virtual servers that the cluster has started on this node. */
+#define SERVERS_MS 3000
 
 /*
  * How long a cluster state counts as fresh. This allows for the 15 s that a reply may take, after
@@ -102,6 +106,23 @@ static bool has_outsiders(const struct cluster *cluster, const struct snapshot *
     return !nodes || inside < nodes;
 }
 
+static void on_servers_due(uv_timer_t *timer)
+{
+    cluster_observe(timer->data);
+}
+
+/* Add this node's notes to the parts of its report, and judge those of the other members. */
+static void exchange_notes(const struct cluster *cluster, const struct cluster_facts *facts,
+                           json_t *parts, struct judgement *judgement)
+{
+    json_t *notes = json_object();
+    json_object_update(notes, cluster->notes);
+    if (facts->state && cluster_state_runs(facts->state) &&
+        cluster_servers_exchange(cluster->backend->agent, facts, notes, judgement))
+        uv_timer_start(cluster->servers_due, on_servers_due, SERVERS_MS, 0);
+    json_object_set_new(parts, REPORT_NOTES, notes);
+}
+
 void cluster_observe(struct cluster *cluster)
 {
     const struct cluster_state *state = cluster->state;
@@ -134,6 +155,8 @@ void cluster_observe(struct cluster *cluster)
     json_t *parts =
         replica_in_group(cluster->backend->agent) ? cluster_takeover_report(&facts) : json_object();
     json_object_set_new(parts, REPORT_MOVING, json_boolean(cluster->orders.moving));
+    if (replica_in_group(cluster->backend->agent))
+        exchange_notes(cluster, &facts, parts, &judgement);
     readiness_set_cluster(cluster->backend->agent, parts);
     readiness_set_sights(cluster->backend->agent, SERVICE_RESOURCE, facts.sights);
     conditions_publish(cluster->backend->agent, CLUSTER_TOP, &judgement);

@@ -279,7 +279,7 @@ static bool is_back(const struct cluster_state *state, const struct cluster_node
                     const struct cluster_node *now)
 {
     return same_string(state->engine, "heartbeat") && before->state == CLUSTER_NODE_ONLINE &&
-           !before->resources && now->resources;
+           !before->resources && !before->keeps_failed && now->resources;
 }
 
 static bool is_disabled(const struct cluster_state *state, const char *target)

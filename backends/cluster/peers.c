@@ -84,6 +84,7 @@ struct cluster_peers cluster_peers_find(const struct backend_step *step)
         return (struct cluster_peers){0};
     return (struct cluster_peers){
         .grouped = true,
+        .lacks_node = !reaches_all_nodes(step->backend, after),
         .catches_up = !step->ends_unconfirmed && replica_catches_up(agent),
         .together = !step->unconfirmed && !step->ends_unconfirmed &&
                     reaches_all_nodes(step->backend, after) &&

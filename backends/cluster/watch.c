@@ -6,6 +6,7 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/readiness/notes.h"
 #include "backends/cluster/cluster.h"
 #include "backends/cluster/heartbeat/engine.h"
 #include "backends/cluster/pacemaker/engine.h"
@@ -88,6 +89,21 @@ static void on_changed(struct cluster_host *host, struct cluster_state *state)
     cluster_set_state(cluster, cluster_state_ref(chosen->state));
 }
 
+static void on_tell(struct cluster_host *host, json_t *notes)
+{
+    struct cluster *cluster = ((struct cluster_seat *)host->arg)->cluster;
+    json_auto_t *former = cluster->notes;
+    cluster->notes = notes;
+    if (!json_equal(former, notes))
+        cluster_observe(cluster);
+}
+
+static unsigned find_told(const struct cluster_host *host, const char *node, const char *resource)
+{
+    const struct cluster_seat *seat = host->arg;
+    return readiness_member_note(seat->cluster->backend->agent, node, SERVICE_RESOURCE, resource);
+}
+
 static void on_closed(struct cluster_host *host)
 {
     struct cluster_seat *seat = host->arg;
@@ -105,6 +121,8 @@ void cluster_engines_init(struct cluster *cluster)
                                            .folder = backend->agent->options.run_dir,
                                            .schema = backend->schema,
                                            .changed = on_changed,
+                                           .tell = on_tell,
+                                           .told = find_told,
                                            .closed = on_closed,
                                            .arg = seat};
     }
@@ -139,6 +157,7 @@ void cluster_engines_close(struct cluster *cluster)
         cluster_state_unref(seat->state);
         seat->state = NULL;
     }
+    json_decref(TAKE(cluster->notes));
     cluster->watcher = NULL;
     cluster->rival = NULL;
 }

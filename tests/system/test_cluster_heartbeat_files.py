@@ -217,6 +217,8 @@ def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_facto
                  and list(look(agents[0], "resource", "web", "on-node") or {}) == ["node-1"]
                  and look(agents[0], "resource", "web", "state") == "started"
                  and look(agents[1], "engine") == "none", "the node to leave")
+        with pytest.raises(RpcError, match="while one node is off"):
+            commit(agents[0], configuration())
         with agents[1].session() as session:
             session.edit(new_key)
             with pytest.raises(RpcError, match="without --confirm"):

@@ -1,6 +1,8 @@
 """A real Heartbeat pair whose agents are a device group."""
 
 import base64
+import contextlib
+import signal
 import time
 
 import pytest
@@ -10,9 +12,10 @@ from group_engines import group_on
 from group_sync import edit
 from heartbeat import HeartbeatCluster
 from netconf import wait_for
-from test_cluster_heartbeat_files import configuration
+from test_cluster_heartbeat_files import MANAGER, configuration
 
 DEADTIME = 3  # seconds
+DUMMY = "/usr/lib/ocf/resource.d/pacemaker/Dummy"
 
 
 @pytest.fixture(name="members", scope="module")
@@ -93,3 +96,86 @@ def test_a_group_refuses_a_key_for_heartbeat_beside_other_changes_or_on_trial(me
         refused = members[0].configure(set_key(9), *lines)
         assert refused.status and advice in " ".join(refused.err.split()), refused.err
     assert keys_of(members) == before
+
+
+def list_runners(members):
+    return [member.name for member in members if "$HOME-disk" in member.node.run("ls", "/run")]
+
+
+def await_rest(members):
+    wait_for(lambda: all(is_whole(member) for member in members)
+             and list_runners(members) == ["node-1"], "the group to run on node-1")
+
+
+def end_late_standby(member):
+    """30 s after a failed start, a subshell would move the group during a later test."""
+    member.node.signal(signal.SIGKILL, "ResourceManager")
+
+
+@contextlib.contextmanager
+def start_changed(member, command):
+    """The resource agent first runs a command at each start."""
+    changed = member.node.folder / "Dummy"
+    changed.write_text(member.node.run("sed", f'1a [ "$1" != start ] || {command}', DUMMY))
+    changed.chmod(0o755)
+    member.node.run("mount", "--bind", str(changed), DUMMY)
+    yield
+    member.node.run("umount", "--lazy", DUMMY)
+    end_late_standby(member)
+
+
+def assert_undone(member, *words):
+    done = member.noria("group", *words)
+    assert done.status and "does not start on" in " ".join((done.out + done.err).split()), done
+
+
+def test_a_move_is_undone_if_heartbeat_cannot_start_the_group(members):
+    first, second = members
+    await_rest(members)
+    with start_changed(second, "exit 1"):
+        assert_undone(first, "maintenance")
+        await_rest(members)
+    first.do("group", "maintenance")
+    with start_changed(first, "exit 1"):
+        assert_undone(first, "take-back")
+        wait_for(lambda: list_runners(members) == ["node-2"] and is_whole(first), "the undo")
+    first.do("group", "take-back")
+    await_rest(members)
+
+
+def test_an_undo_returns_a_group_of_heartbeat_to_a_node_that_it_does_not_prefer(members):
+    first, second = members
+    first.do("call", "cluster", "resource", "web", "move", "node", "node-2")
+    with start_changed(first, "exit 1"):
+        assert_undone(second, "maintenance")
+        wait_for(lambda: list_runners(members) == ["node-2"] and is_whole(second), "the undo")
+    first.do("call", "cluster", "resource", "web", "clear")
+    await_rest(members)
+
+
+def test_a_watched_commit_is_rolled_back_if_heartbeat_cannot_start_the_group(members):
+    done = members[1].configure(
+        "set cluster group shop member web parameter state value /missing/web", "commit --watch")
+    assert done.status and "has failed" in " ".join(done.err.split()), done
+    await_rest(members)
+    end_late_standby(members[0])
+
+
+@pytest.mark.release
+def test_a_group_of_a_killed_heartbeat_that_runs_on_both_nodes_is_critical(members):
+    def is_critical(member):
+        return "runs on several nodes" in " ".join(member.noria("alarms").out.split())
+
+    first, second = members
+    first.commit("set cluster option auto_failback value off")
+    await_rest(members)
+    first.node.signal(signal.SIGKILL, "heartbeat")
+    wait_for(lambda: is_critical(second), "the alarm of the node that has taken over")
+    first.node.start()
+    wait_for(lambda: is_critical(first) and is_critical(second), "the alarm on both nodes")
+    assert list_runners(members) == ["node-1", "node-2"]
+    first.node.run(MANAGER, "givegroup", "disk")
+    wait_for(lambda: not is_critical(first) and not is_critical(second), "the end of the alarm")
+    first.do("call", "cluster", "resource", "web", "clear")
+    first.commit("delete cluster option auto_failback")
+    await_rest(members)

@@ -232,7 +232,7 @@ class Heartbeat(Director, year_directors.Heartbeat):
                 if advice := re.search(r"start it by '(.*?)'", " ".join(node.noria().text.split())):
                     node.sh(advice[1])
         elif holders != [self.alpha]:
-            self.alpha.noria("call", "cluster", "resource", "shop", "clear")
+            self.alpha.noria("call", "cluster", "resource", "address", "clear")
         return holders == [self.alpha]
 
     def restore(self):

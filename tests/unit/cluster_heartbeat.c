@@ -1,10 +1,14 @@
 /*
- * Clusters of Heartbeat: settings that its files cannot carry, and what both nodes must agree on.
+ * Clusters of Heartbeat: settings that its files cannot carry, what both nodes must agree on, and
+ * what the answers of resource scripts prove.
  */
 #include "tests/unit/given.h"
 
 #include "backends/cluster/heartbeat/agreement.h"
+#include "backends/cluster/heartbeat/findings.h"
+#include "backends/cluster/heartbeat/pair.h"
 #include "backends/cluster/heartbeat/settings.h"
+#include "backends/cluster/heartbeat/status.h"
 
 #include <cmocka.h>
 
@@ -117,6 +121,150 @@ static void a_resource_that_changes_its_node_is_found(void **unused)
     free(name);
 }
 
+static void a_new_location_needs_both_nodes_or_no_failback(void **unused)
+{
+    enum { GROUPED = 1, LACKS_NODE = 2, CATCHES_UP = 4, NO_FAILBACK = 8 };
+    static const struct {
+        const char *peer, *held;
+        unsigned flags;
+        enum outcome outcome;
+    } cases[] = {
+        {"dead", "all", GROUPED | LACKS_NODE, FAILED},
+        {"dead", "all", 0, FAILED},
+        {"dead", "all", GROUPED, DONE},
+        {"dead", "all", GROUPED | LACKS_NODE | NO_FAILBACK, DONE},
+        {"dead", "all", GROUPED | LACKS_NODE | CATCHES_UP, DONE},
+        {"active", "all", GROUPED | LACKS_NODE, DONE},
+        {"active", "local", GROUPED, FAILED},
+        {"active", "local", GROUPED | CATCHES_UP, DONE},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const unsigned flags = cases[i].flags;
+        char report[128], *ha_cf = flags & NO_FAILBACK ? "auto_failback off\n" PAIR : FAILBACK PAIR;
+        snprintf(report, sizeof(report), "local a\nnode a active 0\nnode b %s 0\nresources %s\n",
+                 cases[i].peer, cases[i].held);
+        struct heartbeat_watch watch = {.state = cluster_state_new()};
+        heartbeat_status_add(report, NULL, watch.held, watch.state);
+        const struct heartbeat_pair_change change = {
+            .watch = &watch,
+            .peers = {.grouped = flags & GROUPED,
+                      .lacks_node = flags & LACKS_NODE,
+                      .catches_up = flags & CATCHES_UP},
+            .former = (char *[]){KEY, "b web\n", ha_cf},
+            .files = &(struct heartbeat_files){
+                .ha_cf = ha_cf, .haresources = "a web\n", .authkeys = KEY}};
+        enum outcome outcome = heartbeat_pair_check(&change, NULL);
+        outcome = outcome == DONE ? heartbeat_pair_check_absent(&change, NULL) : outcome;
+        cluster_state_unref(watch.state);
+        if (outcome != cases[i].outcome)
+            fail_msg("row %zu is %s", i, outcome == DONE ? "accepted" : "refused");
+    }
+}
+
+#define RUNS STATUS_RUNNING
+#define STOPS STATUS_STOPPED
+
+/* Each row has two passes with the same answers, for a resource and another one of its group. */
+static void a_status_proves_only_what_its_script_can_know(void **unused)
+{
+    enum { HELD = 1, WRITTEN = 2, STANDARD = 4, HAS_RUN = 8, BUSY = 16, FAILS = 32, LATE = 64 };
+    enum { OCF = WRITTEN | STANDARD, ODD_OTHER = 128 };
+    static const struct {
+        unsigned flags;
+        enum heartbeat_status status, other;
+        enum heartbeat_finding before, first, second;
+    } cases[] = {
+        {HELD | OCF, RUNS, RUNS, FOUND_STARTING, FOUND_STARTED, FOUND_STARTED},
+        {HELD | OCF | FAILS, STOPS, STOPS, FOUND_STARTING, FOUND_STARTING, FOUND_FAILED},
+        {HELD | OCF, STOPS, RUNS, FOUND_STARTED, FOUND_STARTED, FOUND_FAILED},
+        {HELD | OCF, STOPS, STOPS, FOUND_NOTHING, FOUND_NOTHING, FOUND_FAILED},
+        {HELD | OCF | FAILS | ODD_OTHER, STOPS, RUNS, FOUND_STARTING, FOUND_STARTING, FOUND_FAILED},
+        /* Slow starts. */
+        {HELD | OCF | BUSY | LATE, STOPS, STOPS, FOUND_STARTING, FOUND_STARTING, FOUND_STARTING},
+        {HELD | OCF, STOPS, STOPS, FOUND_STARTING, FOUND_STARTING, FOUND_STARTING},
+        {HELD | OCF | FAILS, STOPS, RUNS, FOUND_STARTING, FOUND_STARTING, FOUND_STARTING},
+        {HELD | OCF | LATE, STOPS, STOPS, FOUND_STARTING, FOUND_STARTING, FOUND_FAILED},
+        /* A status that hangs, or has never passed. */
+        {HELD | OCF, STATUS_NONE, RUNS, FOUND_STARTING, FOUND_DOUBTED, FOUND_DOUBTED},
+        {HELD | WRITTEN | LATE, STOPS, RUNS, FOUND_STARTING, FOUND_STARTING, FOUND_DOUBTED},
+        {HELD | LATE, STOPS, STOPS, FOUND_STARTING, FOUND_STARTING, FOUND_UNCHECKED},
+        {HELD, STOPS, RUNS, FOUND_FAILED, FOUND_FAILED, FOUND_UNCHECKED},
+        {HELD, STOPS, STOPS, FOUND_FAILED, FOUND_FAILED, FOUND_FAILED},
+        {HELD | FAILS, STOPS, STOPS, FOUND_STARTING, FOUND_STARTING, FOUND_FAILED},
+        {HELD | HAS_RUN, STOPS, RUNS, FOUND_STARTED, FOUND_STARTED, FOUND_FAILED},
+        /* The node does not hold the group. */
+        {OCF, STOPS, STOPS, FOUND_STRAY, FOUND_IDLE, FOUND_IDLE},
+        {OCF, RUNS, RUNS, FOUND_IDLE, FOUND_STRAY, FOUND_STRAY},
+        {OCF | BUSY, RUNS, RUNS, FOUND_IDLE, FOUND_IDLE, FOUND_IDLE},
+        {OCF, RUNS, STOPS, FOUND_IDLE, FOUND_PERHAPS_STRAY, FOUND_PERHAPS_STRAY},
+        {WRITTEN | HAS_RUN, RUNS, RUNS, FOUND_IDLE, FOUND_PERHAPS_STRAY, FOUND_PERHAPS_STRAY},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const unsigned flags = cases[i].flags;
+        struct heartbeat_resource group[] = {
+            {"web", "web", cases[i].before, .status = cases[i].status, .held = flags & HELD,
+             .written = flags & WRITTEN, .standard = flags & STANDARD, .has_run = flags & HAS_RUN},
+            {"address", "web", .status = cases[i].other, .held = flags & HELD,
+             .standard = !(flags & ODD_OTHER)}};
+        struct heartbeat_findings findings = {group, COUNT(group), 0};
+        struct heartbeat_pass pass = {1, flags & BUSY, flags & FAILS};
+        heartbeat_findings_conclude(&findings, pass);
+        const enum heartbeat_finding first = group->own;
+        pass.now += HEARTBEAT_LATE_STATUS_MS - !(flags & LATE);
+        heartbeat_findings_conclude(&findings, pass);
+        if (first != cases[i].first || group->own != cases[i].second)
+            fail_msg("row %zu finds %d, and then %d", i, first, group->own);
+    }
+}
+
+/* The rows follow each other, as on node a. */
+static void both_nodes_findings_make_the_state(void **unused)
+{
+    static const struct {
+        const char *held;
+        enum heartbeat_finding own, peer;
+        const char *state;
+    } cases[] = {
+        {"all", FOUND_NOTHING, FOUND_IDLE, "unknown"},
+        {"all", FOUND_STARTING, FOUND_IDLE, "starting"},
+        {"all", FOUND_STARTED, FOUND_IDLE, "started"},
+        {"none", FOUND_IDLE, FOUND_IDLE, "starting"},
+        {"none", FOUND_IDLE, FOUND_STARTING, "starting"},
+        {"none", FOUND_IDLE, FOUND_FAILED, "stopped failed stranded"},
+        {"transition", FOUND_IDLE, FOUND_FAILED, "changing failed stranded"},
+        {"transition", FOUND_IDLE, FOUND_STARTING, "changing"},
+        {"all", FOUND_FAILED, FOUND_IDLE, "stopped failed"},
+        {"none", FOUND_IDLE, FOUND_FAILED, "stopped failed"},
+        {"none", FOUND_IDLE, FOUND_NOTHING, "started"}, /* 0.6.0, or no device group */
+        {"none", FOUND_IDLE, FOUND_UNCHECKED, "started"},
+        {"none", FOUND_IDLE, FOUND_DOUBTED, "started doubt"},
+        {"all", FOUND_FAILED, FOUND_IDLE, "stopped failed stranded"},
+        {"none", FOUND_STRAY, FOUND_NOTHING, "started twice doubt"},
+        {"all", FOUND_STARTED, FOUND_STRAY, "started twice doubt"},
+        {"all", FOUND_STARTED, FOUND_STARTED, "started twice"},
+        {"all", FOUND_STARTED, FOUND_PERHAPS_STRAY, "started doubt"},
+    };
+    struct heartbeat_resource web = {.name = "web", .group = "web"};
+    char held[16] = "";
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        char report[128], found[64], haresources[] = "a web\n";
+        snprintf(report, sizeof(report),
+                 "local a\nnode a active 0\nnode b active 0\nresources %s\n", cases[i].held);
+        struct cluster_state *state = cluster_state_new();
+        heartbeat_status_add(report, haresources, held, state);
+        web.own = cases[i].own;
+        web.peer = cases[i].peer;
+        heartbeat_findings_apply(&(struct heartbeat_findings){&web, 1, 0}, state);
+        const struct cluster_resource *resource = state->resources;
+        snprintf(found, sizeof(found), "%s%s%s%s%s", cluster_resource_state_name(resource->state),
+                 resource->failed ? " failed" : "", resource->stranded ? " stranded" : "",
+                 resource->twice ? " twice" : "", resource->doubt ? " doubt" : "");
+        cluster_state_unref(state);
+        if (strcmp(found, cases[i].state) != 0)
+            fail_msg("row %zu is \"%s\"", i, found);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -124,6 +272,9 @@ int main(void)
         cmocka_unit_test(what_is_stored_is_refused_when_it_matters),
         cmocka_unit_test(nodes_must_agree_on_some_settings),
         cmocka_unit_test(a_resource_that_changes_its_node_is_found),
+        cmocka_unit_test(a_new_location_needs_both_nodes_or_no_failback),
+        cmocka_unit_test(a_status_proves_only_what_its_script_can_know),
+        cmocka_unit_test(both_nodes_findings_make_the_state),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);
 }

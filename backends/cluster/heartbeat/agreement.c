@@ -71,10 +71,12 @@ static bool same_words(const char *one, const char *other)
     return !a.length && !b.length;
 }
 
-static bool is_legacy(const char *ha_cf)
+enum heartbeat_failback heartbeat_failback(const char *ha_cf)
 {
-    struct word legacy = value_of("", "", "legacy");
-    return same(value_of(ha_cf, "auto_failback", "legacy"), legacy);
+    const struct word value = value_of(ha_cf, "auto_failback", "legacy");
+    AUTO_FREE char *text = xstrndup(value.text, value.length);
+    const int on = heartbeat_boolean(text);
+    return on < 0 ? FAILBACK_LEGACY : on ? FAILBACK_ON : FAILBACK_OFF;
 }
 
 static bool has_nodes_of(const char *ha_cf, const char *other)
@@ -127,7 +129,8 @@ const char *heartbeat_disagreement(const char *ha_cf, const char *authkeys,
         return "the key";
     if (!same(value_of(ha_cf, "udpport", "694"), value_of(files->ha_cf, "udpport", "694")))
         return "udpport";
-    if (is_legacy(ha_cf) != is_legacy(files->ha_cf))
+    if ((heartbeat_failback(ha_cf) == FAILBACK_LEGACY) !=
+        (heartbeat_failback(files->ha_cf) == FAILBACK_LEGACY))
         return "the protocol of auto_failback";
     if (!has_nodes_of(ha_cf, files->ha_cf))
         return "the name of a node";

@@ -14,6 +14,12 @@
  */
 bool heartbeat_text_differs(const char *a, const char *b);
 
+/** Whether a node that returns takes back the groups that prefer it. */
+enum heartbeat_failback { FAILBACK_OFF, FAILBACK_ON, FAILBACK_LEGACY };
+
+/** Return the setting auto_failback from the text of ha.cf. */
+enum heartbeat_failback heartbeat_failback(const char *ha_cf);
+
 /**
  * Find a difference that would prevent a node with the new `files` from exchanging heartbeats with
  * a node that has the current files.

@@ -66,11 +66,21 @@ static unsigned set_of(const char *name)
     return set < 0 ? 0 : (unsigned)set;
 }
 
-static bool is_settled(const struct heartbeat_command *command)
+static bool has_moved(const struct heartbeat_command *command)
 {
     const struct heartbeat_watch *watch = command->commands->watch;
     unsigned held = set_of(watch->held) & command->set;
-    return !watch->moves && held == (command->here ? command->set : 0);
+    return !watch->moves && (*watch->held || !command->set) &&
+           held == (command->here ? command->set : 0);
+}
+
+static bool is_settled(const struct heartbeat_command *command)
+{
+    const struct cluster_state *state = command->commands->watch->state;
+    for (size_t i = 0; state && i < state->resource_count; i++)
+        if (state->resources[i].state == CLUSTER_RESOURCE_STARTING)
+            return false;
+    return has_moved(command);
 }
 
 static void on_due(uv_timer_t *timer)
@@ -86,7 +96,7 @@ static void on_repeat(uv_timer_t *timer)
 {
     struct heartbeat_command *command = timer->data;
     if (!command->program && heartbeat_runs(command->commands->watch) &&
-        !command->commands->watch->moves)
+        !command->commands->watch->moves && !has_moved(command))
         start(command);
 }
 
@@ -179,6 +189,24 @@ static enum outcome plan_move(struct heartbeat_command *command,
     return DONE;
 }
 
+/*
+ * Return whether a resource has left `node` for the node that it prefers, and has failed there. The
+ * end of a standby must bring that resource back, too.
+ */
+static bool has_stranded(const struct cluster_state *state, const char *node)
+{
+    for (size_t i = 0; i < state->resource_count; i++) {
+        const char *keeper = state->resources[i].stranded;
+        struct search search = {.name = state->resources[i].name};
+        if (!keeper || !strcmp(keeper, node))
+            continue;
+        each_resource(&search, find_group);
+        if (!strcasecmp(search.preferred, keeper))
+            return true;
+    }
+    return false;
+}
+
 /* Reject an operator's command that Heartbeat does not support, and suggest an alternative. */
 static enum outcome lacks(enum cluster_verb verb, struct error *err)
 {
@@ -215,6 +243,8 @@ static enum outcome plan(struct heartbeat_command *command, const struct cluster
     bool this_node = !strcmp(order->target, local), standby = order->verb == CLUSTER_STANDBY;
     command->here = this_node != standby;
     command->set = standby ? SET_ALL : this_node ? SET_LOCAL : SET_FOREIGN;
+    if (!standby && has_stranded(state, order->target))
+        command->set = SET_ALL;
     return DONE;
 }
 
@@ -249,7 +279,7 @@ void heartbeat_commands_begin(struct heartbeat_commands *commands,
         repeat_only(command);
     if (is_settled(command))
         finish(command, DONE, true, &err);
-    else if (command->set)
+    else if (command->set && !has_moved(command))
         start(command);
     else
         follow(command);

@@ -280,16 +280,19 @@ static char *explain(const char *name, const struct program_result *result)
 }
 
 /*
- * Return whether to continue after a failed command. A group that fails to start is tolerated,
- * because Heartbeat then tries it on the other node. While the previous configuration is being
- * restored, always continue, to restore as much as possible.
+ * Return whether to continue after a failed command. As with pacemaker, a group that fails to start
+ * is a fault of its resources, so only a watched commit is rolled back. While the previous
+ * configuration is being restored, always continue, to restore as much as possible.
  */
 static bool on_failed(void *arg, const struct command_fault *fault)
 {
     const struct configuration *configuration = arg;
     const bool starts = configuration->stage == START_GROUPS;
-    if (starts)
+    if (starts) {
         log_warning(AREA_CLUSTER, "group %s does not start on this node", fault->subject);
+        heartbeat_watch_list(configuration->watch);
+        heartbeat_findings_set(configuration->watch->findings, fault->subject, FOUND_FAILED);
+    }
     return (starts && !fault->unstarted) || configuration->restores;
 }
 
@@ -370,13 +373,16 @@ static bool is_changed(const struct configuration *configuration,
 static void add_groups(struct configuration *configuration, bool takes)
 {
     const struct heartbeat_groups *groups = takes ? &configuration->new : &configuration->old;
-    for (size_t i = 0; i < groups->count; i++)
-        if (is_changed(configuration, &groups->groups[i], takes) &&
-            heartbeat_holds(configuration->watch, groups->groups[i].node))
-            command_queue_add(configuration->queues[takes ? START_GROUPS : STOP_GROUPS],
-                              groups->groups[i].key,
-                              ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE_GROUP : GIVE_GROUP,
-                                        groups->groups[i].key));
+    for (size_t i = 0; i < groups->count; i++) {
+        const struct heartbeat_group *group = &groups->groups[i];
+        if (!is_changed(configuration, group, takes) ||
+            !heartbeat_holds(configuration->watch, group->node))
+            continue;
+        command_queue_add(
+            configuration->queues[takes ? START_GROUPS : STOP_GROUPS], group->key,
+            ARGUMENTS(HEARTBEAT_MANAGER, takes ? TAKE_GROUP : GIVE_GROUP, group->key));
+        heartbeat_findings_set(configuration->watch->findings, group->key, FOUND_STARTING);
+    }
 }
 
 /*
@@ -521,13 +527,15 @@ static void undo_first(struct configuration *configuration)
 
 /* Checking and starting a change. */
 
+/* @param is_new The change is a new commit, and no rollback. */
 static enum outcome check_both_nodes(const struct configuration *configuration,
                                      const struct change_set *changes, struct cluster_peers peers,
-                                     struct error *err)
+                                     bool is_new, struct error *err)
 {
     const struct heartbeat_pair_change change = {configuration->watch, changes, peers,
                                                  configuration->former, &configuration->files};
-    return heartbeat_pair_check(&change, err);
+    const enum outcome outcome = heartbeat_pair_check(&change, err);
+    return outcome == DONE && is_new ? heartbeat_pair_check_absent(&change, err) : outcome;
 }
 
 enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct change_set *changes,
@@ -538,7 +546,7 @@ enum outcome heartbeat_review(const struct heartbeat_watch *watch, const struct 
         heartbeat_files_make(watch->host->schema, changes->after, &configuration.files, err);
     if (outcome == DONE && configuration.files.ha_cf) {
         read_present(&configuration);
-        outcome = check_both_nodes(&configuration, changes, peers, err);
+        outcome = check_both_nodes(&configuration, changes, peers, true, err);
     }
     if (outcome == DONE && unconfirmed && configuration.files.ha_cf &&
         disagreement_of(&configuration) && is_configured(&configuration, changes->before))
@@ -570,7 +578,7 @@ static enum outcome prepare(struct configuration *configuration, const struct ch
         return fail(err, TAG_IN_USE, CLUSTER_TOP,
                     "Heartbeat is moving resources: commit again when it has settled.");
     enum outcome outcome =
-        configuration->back ? DONE : check_both_nodes(configuration, changes, peers, err);
+        configuration->back ? DONE : check_both_nodes(configuration, changes, peers, false, err);
     if (outcome == DONE)
         plan(configuration);
     return outcome;

@@ -22,6 +22,7 @@ struct heartbeat {
     struct heartbeat_commands commands;
     struct heartbeat_undo undo;
     struct heartbeat_probe probe;
+    struct heartbeat_findings findings;
     /**
      * The next change undoes a commit that an earlier run of the agent left unfinished. Copied from
      * the last struct cluster_review.
@@ -52,7 +53,8 @@ static void *heartbeat_open(struct cluster_host *host)
 {
     struct heartbeat *heartbeat = xcalloc(1, sizeof(*heartbeat));
     heartbeat->host = host;
-    heartbeat->watch = (struct heartbeat_watch){.host = host, .heard = on_heard, .arg = heartbeat};
+    heartbeat->watch = (struct heartbeat_watch){
+        .host = host, .findings = &heartbeat->findings, .heard = on_heard, .arg = heartbeat};
     heartbeat->commands.watch = &heartbeat->watch;
     heartbeat_watch_begin(&heartbeat->watch);
     heartbeat_probe_begin(&heartbeat->probe, &heartbeat->watch);
@@ -63,6 +65,12 @@ static void heartbeat_command(void *engine, const struct cluster_command *comman
 {
     struct heartbeat *heartbeat = engine;
     heartbeat_commands_begin(&heartbeat->commands, command);
+}
+
+static void hear(void *engine)
+{
+    struct heartbeat *heartbeat = engine;
+    heartbeat_watch_hear(&heartbeat->watch);
 }
 
 static void review(void *engine, const struct cluster_review *review)
@@ -81,7 +89,7 @@ static bool is_busy(void *engine)
 {
     const struct heartbeat *heartbeat = engine;
     return heartbeat_runs(&heartbeat->watch) &&
-           (heartbeat->watch.moves || heartbeat_is_running(&heartbeat->probe));
+           (heartbeat->watch.moves || heartbeat_probe_look(&heartbeat->probe).busy);
 }
 
 static void on_configured(void *arg, enum outcome outcome, struct error *err)
@@ -130,6 +138,7 @@ const struct cluster_engine heartbeat_engine = {
     .by_files = true,
     .key = HEARTBEAT_FOLDER "/authkeys",
     .open = heartbeat_open,
+    .hear = hear,
     .command = heartbeat_command,
     .check = heartbeat_check,
     .review = review,

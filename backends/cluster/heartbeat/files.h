@@ -50,6 +50,12 @@ enum outcome heartbeat_make_ha_cf(const struct schema *schema, const struct snap
 /** Generate authkeys. The caller frees *text. Defined in ha_cf.c. */
 enum outcome heartbeat_make_authkeys(const struct lyd_node *top, char **text, struct error *err);
 
+/**
+ * Return whether a generated script gets its status from an OCF agent or from systemd. An init
+ * script may lack that action. Defined in scripts.c.
+ */
+bool heartbeat_script_is_standard(const char *text);
+
 /** Generate the script of a resource, and add it to `files`. Defined in scripts.c. */
 enum outcome heartbeat_add_script(const struct lyd_node *resource, struct heartbeat_files *files,
                                   struct error *err);

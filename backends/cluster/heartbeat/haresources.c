@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/string_match.h"
 
 #define BLANKS " \t\r"
 
@@ -16,6 +17,12 @@
 char *haresources_read(void)
 {
     return file_read_at(AT_FDCWD, HARESOURCES, LARGEST, NULL);
+}
+
+bool haresource_is_address(const char *name)
+{
+    return strspn(name, "0123456789./") >= 7 || starts_with(name, "IPaddr::") ||
+           starts_with(name, "IPaddr2::");
 }
 
 /* Remove comments, and join lines that end in a backslash. */

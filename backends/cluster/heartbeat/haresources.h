@@ -27,6 +27,9 @@ struct haresource {
  */
 char *haresources_read(void);
 
+/** Return whether a resource is an address, with or without the script IPaddr or IPaddr2. */
+bool haresource_is_address(const char *name);
+
 /**
  * Call `found` for each resource in haresources, parsing the file as Heartbeat's ResourceManager
  * does.

@@ -87,13 +87,14 @@ static enum outcome check_agreement(const struct heartbeat_pair_change *change, 
 
 /*
  * Reject a new preferred node for a resource while each node runs some groups. The first node to
- * commit would start a group that the other still runs.
+ * commit would start a group that the other still runs. A node that catches up is the second one.
  */
 static enum outcome check_moves(const struct heartbeat_pair_change *change, struct error *err)
 {
     const struct heartbeat_watch *watch = change->watch;
     const char *peer = heartbeat_runs(watch) ? find_peer(watch->state) : NULL;
-    if (!peer || !strcmp(watch->held, "all") || !strcmp(watch->held, "none"))
+    if (!peer || change->peers.catches_up || !strcmp(watch->held, "all") ||
+        !strcmp(watch->held, "none"))
         return DONE;
     AUTO_FREE char *moved =
         heartbeat_find_moved(change->former[HEARTBEAT_HARESOURCES], change->files->haresources);
@@ -104,6 +105,28 @@ static enum outcome check_moves(const struct heartbeat_pair_change *change, stru
                 "both have the commit. Run 'noria call cluster node %s standby', commit on "
                 "both nodes, then run 'noria call cluster node %s online'.",
                 moved, peer, peer);
+}
+
+/* A node that no longer understands the other one is not started before it has the change. */
+enum outcome heartbeat_pair_check_absent(const struct heartbeat_pair_change *change,
+                                         struct error *err)
+{
+    const char *ha_cf = change->former[HEARTBEAT_HA_CF];
+    const bool runs = heartbeat_runs(change->watch);
+    const bool may_miss = change->peers.grouped ? change->peers.lacks_node : runs;
+    if (!may_miss || change->peers.catches_up || (runs && find_peer(change->watch->state)) ||
+        !ha_cf || heartbeat_failback(ha_cf) == FAILBACK_OFF ||
+        heartbeat_disagreement(ha_cf, change->former[HEARTBEAT_AUTHKEYS], change->files))
+        return DONE;
+    AUTO_FREE char *moved =
+        heartbeat_find_moved(change->former[HEARTBEAT_HARESOURCES], change->files->haresources);
+    if (!moved)
+        return DONE;
+    return fail(err, TAG_IN_USE, CLUSTER_TOP "/location",
+                "This gives the resource %s to another node while one node is off. With "
+                "auto_failback, that node would return with its old files, and the resource would "
+                "run on both nodes or on none. Commit when both nodes are online.",
+                moved);
 }
 
 enum outcome heartbeat_pair_check(const struct heartbeat_pair_change *change, struct error *err)

@@ -23,4 +23,11 @@ struct heartbeat_pair_change {
  */
 enum outcome heartbeat_pair_check(const struct heartbeat_pair_change *change, struct error *err);
 
+/**
+ * Check that a node which misses a change cannot start a resource by its old files when it returns.
+ * @return FAILED with TAG_IN_USE if the change is unsafe.
+ */
+enum outcome heartbeat_pair_check_absent(const struct heartbeat_pair_change *change,
+                                         struct error *err);
+
 #endif

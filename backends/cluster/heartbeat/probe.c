@@ -1,8 +1,4 @@
 /*
- * Resources are reported as stopped only when two consecutive passes of the status check find
- * stopped resources. One pass is not enough, because Heartbeat reports that a node owns its groups
- * a moment before it starts them.
- *
  * Heartbeat starts the groups that prefer this node by a message to itself, which it can lose (see
  * commands.c). It then owns groups that run nowhere, and never tries again. The agent repeats
  * the message rather than starting the group, so that Heartbeat orders the start with its moves.
@@ -14,20 +10,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/program/program.h"
+#include "agent/program/command.h"
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/haresources.h"
 #include "backends/cluster/model/area.h"
+#include "base/milliseconds.h"
 #include "base/process.h"
 #include "base/timer.h"
 
 /*
- * The intervals between passes over the resources. SOON_MS applies after a change, or after a
- * resource was first found stopped. STOPPED_MS applies while a resource stays stopped, and USUAL_MS
- * otherwise. LIMIT_MS is the timeout of one check.
+ * The intervals between passes over the resources. SOON_MS applies after a new finding, and while
+ * one is awaited. FAULT_MS applies while a resource has a fault, and USUAL_MS otherwise. LIMIT_MS
+ * is the timeout of one check.
  */
 #define SOON_MS 2000
-#define STOPPED_MS 10000
+#define FAULT_MS 10000
 #define USUAL_MS 60000
 
 #define LIMIT_MS 30000
@@ -38,17 +35,23 @@
 /* The script that has Heartbeat start a group. With HA_DONTASK, the peer is not asked first. */
 #define REQUEST NORIA_HEARTBEAT_SCRIPTS "/req_resource"
 
-bool heartbeat_is_running(const struct heartbeat_probe *probe)
+#define MANAGER_NAME "ResourceManager"
+
+/* After a failed start, ResourceManager leaves a subshell that sleeps 30 s before a standby. */
+struct heartbeat_pass heartbeat_probe_look(const struct heartbeat_probe *probe)
 {
     const long own = probe->program ? program_pid(probe->program) : -1;
+    struct heartbeat_pass pass = {.now = milliseconds_now()};
     AUTO_CLOSEDIR DIR *processes = opendir("/proc");
     for (struct dirent *one; processes && (one = readdir(processes));) {
         const struct process_stat process = process_read((pid_t)strtol(one->d_name, NULL, 10));
-        if (!strcmp(process.name, "ResourceManager") && process.state != 'Z' &&
-            process.group != own)
-            return true;
+        if (strcmp(process.name, MANAGER_NAME) != 0 || process.state == 'Z' || process.group == own)
+            continue;
+        pass.busy |= !process.is_fork;
+        pass.start_failed |=
+            process.is_fork && strcmp(process_read(process.parent).name, MANAGER_NAME) != 0;
     }
-    return false;
+    return pass;
 }
 
 /* Add a name to a list, which may be NULL. */
@@ -64,8 +67,7 @@ static void end_round(struct heartbeat_probe *probe)
     program_cancel(probe->program);
     probe->program = NULL;
     free(probe->names);
-    free(probe->found);
-    probe->names = probe->next = probe->found = NULL;
+    probe->names = probe->next = NULL;
     probe->requests = false;
 }
 
@@ -85,8 +87,10 @@ static void list_names(struct heartbeat_probe *probe,
 static void add_missed_group(void *arg, const struct haresource *resource)
 {
     struct heartbeat_probe *probe = arg;
-    if (resource->name != resource->group || !heartbeat_is_local(resource->node) ||
-        !heartbeat_is_stopped(probe->watch, resource->name))
+    const struct heartbeat_resource *found =
+        heartbeat_findings_get(probe->watch->findings, resource->name);
+    if (resource->name != resource->group || !heartbeat_is_local(resource->node) || !found ||
+        !found->written || !found->stopped_since)
         return;
     log_warning(AREA_CLUSTER, "Heartbeat has taken the group %s, which does not run; starting it",
                 resource->group);
@@ -107,20 +111,43 @@ static bool holds_local(const struct heartbeat_watch *watch)
     return !strcmp(watch->held, "all") || !strcmp(watch->held, "local");
 }
 
+/* Return the pause after a pass that has changed no finding. */
+static uint64_t find_pause(const struct heartbeat_findings *findings, int64_t now)
+{
+    uint64_t pause = USUAL_MS;
+    for (size_t i = 0; i < findings->count; i++) {
+        const enum heartbeat_finding own = findings->resources[i].own;
+        if (own == FOUND_NOTHING || own == FOUND_STARTING ||
+            findings->resources[i].stopped_since == now)
+            return SOON_MS;
+        if (own == FOUND_FAILED || own == FOUND_STRAY || own == FOUND_PERHAPS_STRAY)
+            pause = FAULT_MS;
+    }
+    return pause;
+}
+
 static void conclude(struct heartbeat_probe *probe)
 {
-    const bool found = probe->found, sure = probe->suspects && !heartbeat_is_running(probe);
-    const bool missed = found && sure && probe->watch->awaits_start;
-    if (!found || sure) {
-        heartbeat_watch_set_stopped(probe->watch, probe->found);
-        probe->watch->awaits_start = !holds_local(probe->watch);
+    struct heartbeat_watch *watch = probe->watch;
+    const struct heartbeat_pass pass = heartbeat_probe_look(probe);
+    const bool changed = heartbeat_findings_conclude(watch->findings, pass);
+    const uint64_t pause = changed || pass.busy ? SOON_MS : find_pause(watch->findings, pass.now);
+    bool stopped = false, stays_stopped = false;
+    for (size_t i = 0; i < watch->findings->count; i++) {
+        const int64_t since = watch->findings->resources[i].stopped_since;
+        stopped |= since != 0;
+        stays_stopped |= since && since < pass.now;
     }
-    probe->suspects = found;
+    const bool missed = stays_stopped && watch->awaits_start && !pass.start_failed;
+    if (!pass.busy && stopped == stays_stopped)
+        watch->awaits_start = !holds_local(watch);
     end_round(probe);
-    if (missed && holds_local(probe->watch))
+    if (missed && holds_local(watch))
         uv_timer_start(probe->due, request_missed_groups, 0, 0);
-    else
-        uv_timer_start(probe->due, begin_round, !found ? USUAL_MS : sure ? STOPPED_MS : SOON_MS, 0);
+    else if (heartbeat_runs(watch) || pause != USUAL_MS)
+        uv_timer_start(probe->due, begin_round, pause, 0);
+    if (changed)
+        heartbeat_watch_refresh(watch);
 }
 
 static void on_answer(void *arg, const struct program_result *result);
@@ -143,7 +170,8 @@ static void ask(struct heartbeat_probe *probe)
         *end = '\0';
         probe->program = program_start(probe->watch->host->loop, &options);
     } else if (probe->requests) {
-        heartbeat_probe_resume(probe);
+        end_round(probe);
+        uv_timer_start(probe->due, begin_round, SOON_MS, 0);
     } else {
         conclude(probe);
     }
@@ -152,31 +180,35 @@ static void ask(struct heartbeat_probe *probe)
 static void on_answer(void *arg, const struct program_result *result)
 {
     struct heartbeat_probe *probe = arg;
+    struct heartbeat_resource *found = heartbeat_findings_get(probe->watch->findings, probe->next);
     probe->program = NULL;
-    if (result->status == NOT_RUNNING)
-        append(&probe->found, probe->next);
+    if (found && (command_succeeded(result) || result->status == NOT_RUNNING))
+        found->status = result->status ? STATUS_STOPPED : STATUS_RUNNING;
     probe->next += strlen(probe->next) + 1;
     ask(probe);
 }
 
 /*
- * Add a resource to the list to check, if this node owns the resource and the agent has written its
- * script. The status action of other scripts may be unreliable.
+ * Add a resource to the list to check. An unknown script may take each action for a start. So only
+ * its holder calls it, and only for as long as the script seems to have a status.
  */
 static void add_name(void *arg, const struct haresource *resource)
 {
     struct heartbeat_probe *probe = arg;
-    if (!heartbeat_holds(probe->watch, resource->node) || strpbrk(resource->name, "/:"))
+    struct heartbeat_resource *found =
+        heartbeat_findings_get(probe->watch->findings, resource->name);
+    if (!found)
         return;
-    AUTO_FREE char *script = heartbeat_read(HEARTBEAT_SCRIPTS, resource->name);
-    if (script && strstr(script, HEARTBEAT_MARK))
+    found->status = STATUS_NONE;
+    if (found->written || found->standard ||
+        (found->held && (found->has_run || found->own != FOUND_UNCHECKED)))
         append(&probe->names, resource->name);
 }
 
 static void begin_round(uv_timer_t *timer)
 {
     struct heartbeat_probe *probe = timer->data;
-    if (!*probe->held || !heartbeat_runs(probe->watch))
+    if (heartbeat_runs(probe->watch) && !*probe->held)
         return;
     list_names(probe, add_name);
     ask(probe);
@@ -192,8 +224,8 @@ void heartbeat_probe_pause(struct heartbeat_probe *probe)
 void heartbeat_probe_resume(struct heartbeat_probe *probe)
 {
     end_round(probe);
-    probe->paused = probe->suspects = false;
-    uv_timer_start(probe->due, begin_round, SOON_MS, 0);
+    probe->paused = false;
+    uv_timer_start(probe->due, begin_round, 0, 0);
 }
 
 void heartbeat_probe_follow(struct heartbeat_probe *probe)
@@ -204,8 +236,6 @@ void heartbeat_probe_follow(struct heartbeat_probe *probe)
     snprintf(probe->held, sizeof(probe->held), "%s", held);
     if (*probe->watch->held && !holds_local(probe->watch))
         probe->watch->awaits_start = true;
-    if (!same)
-        heartbeat_watch_set_stopped(probe->watch, NULL);
     if (!probe->paused && (idle || !same))
         heartbeat_probe_resume(probe);
 }

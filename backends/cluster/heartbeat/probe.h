@@ -1,8 +1,7 @@
 /*
- * Checks whether resources really run, by calling the status action of the scripts that the agent
- * has written. This is needed because Heartbeat reports only which groups a node owns, and keeps
- * reporting a group after one of its resources has stopped. If Heartbeat has taken a group over
- * without starting it, the check asks for that start, once. Core thread.
+ * Checks whether resources really run, by calling the status action of their scripts. findings.h
+ * judges the answers. If Heartbeat has taken a group over without starting it, the check asks for
+ * that start, once. Core thread.
  */
 #ifndef NORIA_CLUSTER_HEARTBEAT_PROBE_H
 #define NORIA_CLUSTER_HEARTBEAT_PROBE_H
@@ -27,10 +26,7 @@ struct heartbeat_probe {
      * The resources to check in this pass, in the form " a b " (owned), and the next one to check.
      */
     char *names, *next;
-    /** The resources that this pass has found stopped, in the form " a b ". Owned. */
-    char *found;
     bool paused;
-    bool suspects; /**< The previous pass found stopped resources. */
     bool requests; /**< This pass has Heartbeat start the groups in `names`, and checks nothing. */
 };
 
@@ -49,14 +45,13 @@ void heartbeat_probe_follow(struct heartbeat_probe *probe);
  */
 void heartbeat_probe_pause(struct heartbeat_probe *probe);
 
-/** Resume checking the resources' status. A new pass starts soon. */
+/** Resume checking the resources' status. A new pass starts at once. */
 void heartbeat_probe_resume(struct heartbeat_probe *probe);
 
 /**
- * Return whether a ResourceManager process is running, other than the one that `probe` has started
- * for a status check. Heartbeat may have started the process, or an earlier run of the agent may
- * have left it behind.
+ * Return what the processes of ResourceManager do now, apart from the status check of `probe`.
+ * Heartbeat may have started them, or an earlier run of the agent may have left them behind.
  */
-bool heartbeat_is_running(const struct heartbeat_probe *probe);
+struct heartbeat_pass heartbeat_probe_look(const struct heartbeat_probe *probe);
 
 #endif

@@ -104,6 +104,11 @@ static enum outcome put_script(const struct lyd_node *resource, struct text *out
     return outcome;
 }
 
+bool heartbeat_script_is_standard(const char *text)
+{
+    return !strstr(text, "\"$agent\" status >");
+}
+
 enum outcome heartbeat_add_script(const struct lyd_node *resource, struct heartbeat_files *files,
                                   struct error *err)
 {

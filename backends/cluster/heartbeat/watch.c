@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "agent/program/program.h"
+#include "backends/cluster/heartbeat/agreement.h"
 #include "backends/cluster/heartbeat/engine.h"
 #include "backends/cluster/heartbeat/groups.h"
 #include "backends/cluster/heartbeat/haresources.h"
@@ -46,6 +47,15 @@
 
 static void on_due(uv_timer_t *timer);
 
+static void tell_findings(struct heartbeat_watch *watch)
+{
+    json_t *notes = json_object();
+    for (size_t i = 0; i < watch->findings->count; i++)
+        json_object_set_new(notes, watch->findings->resources[i].name,
+                            json_integer(watch->findings->resources[i].own));
+    watch->host->tell(watch->host, notes);
+}
+
 /* Publish a state, taking over the reference. */
 static void publish_state(struct heartbeat_watch *watch, struct cluster_state *state)
 {
@@ -53,6 +63,7 @@ static void publish_state(struct heartbeat_watch *watch, struct cluster_state *s
     cluster_state_unref(watch->state);
     watch->state = cluster_state_ref(state);
     watch->host->changed(watch->host, state);
+    tell_findings(watch);
 }
 
 /*
@@ -65,14 +76,19 @@ static void publish_unknown(struct heartbeat_watch *watch, const char *reason)
     const struct cluster_state *known = watch->state;
     if (known && known->membership != CLUSTER_SERVICE_RUNNING && known->reason == reason)
         return;
-    if (!reason)
-        watch->awaits_start = true; /* the next Heartbeat begins without groups */
+    if (!reason) { /* A killed Heartbeat leaves its resources running. The next one holds none. */
+        watch->awaits_start = true;
+        *watch->held = '\0';
+    }
+    if (!reason && watch->findings->count)
+        heartbeat_watch_list(watch);
     struct cluster_state *state = cluster_state_new();
     state->engine = reason ? heartbeat_engine.name : NULL;
     state->membership = reason ? CLUSTER_SERVICE_UNKNOWN : CLUSTER_SERVICE_STOPPED;
     state->manager = state->membership;
     state->reason = reason;
     publish_state(watch, state);
+    watch->heard(watch->arg);
 }
 
 /* Return whether the other node is a member of the cluster, so that its files can be compared. */
@@ -96,46 +112,67 @@ bool heartbeat_is_local(const char *node)
     return !strcasecmp(node, own.nodename);
 }
 
-bool heartbeat_is_stopped(const struct heartbeat_watch *watch, const char *resource)
-{
-    char word[260];
-    snprintf(word, sizeof(word), " %.255s ", resource);
-    return watch->stopped && strstr(watch->stopped, word);
-}
-
 bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred)
 {
     return !strcmp(watch->held, "all") ||
            !strcmp(watch->held, heartbeat_is_local(preferred) ? "local" : "foreign");
 }
 
-static void add_failure(struct cluster_state *state, const struct cluster_resource *resource,
-                        const char *node)
+/* The context of heartbeat_watch_list(). */
+struct listing {
+    const struct heartbeat_watch *watch;
+    struct heartbeat_findings new;
+};
+
+static void list_resource(void *arg, const struct haresource *line)
 {
-    char text[384];
-    snprintf(text, sizeof(text), "%.255s_status", resource->name);
-    struct cluster_failure failure = {
-        .code = 7, .operation = cluster_text(state, text), .node = node, .result = "not running"};
-    snprintf(text, sizeof(text), "start it by '" HEARTBEAT_MANAGER " takegroup %.255s'",
-             resource->member_of ? resource->member_of : resource->name);
-    failure.reason = cluster_text(state, text);
-    ARRAY_APPEND(state->failures, state->failure_count, state->failure_room, failure);
+    struct listing *listing = arg;
+    const struct heartbeat_watch *watch = listing->watch;
+    const struct heartbeat_resource *known = heartbeat_findings_get(watch->findings, line->name);
+    struct heartbeat_resource resource = known ? *known : (struct heartbeat_resource){0};
+    const bool held = heartbeat_holds(watch, line->node);
+    /* At the agent's start, nothing says that Heartbeat starts what it holds. */
+    if (!known || held != resource.held) {
+        resource.own = !held ? FOUND_IDLE : watch->state ? FOUND_STARTING : FOUND_NOTHING;
+        resource.stopped_since = 0;
+    }
+    AUTO_FREE char *script =
+        strpbrk(line->name, "/:") ? NULL : heartbeat_read(HEARTBEAT_SCRIPTS, line->name);
+    resource.written = script && strstr(script, HEARTBEAT_MARK);
+    resource.standard =
+        resource.written ? heartbeat_script_is_standard(script) : haresource_is_address(line->name);
+    resource.held = held;
+    resource.name = xstrdup(line->name);
+    resource.group = xstrdup(line->group);
+    ARRAY_APPEND(listing->new.resources, listing->new.count, listing->new.room, resource);
 }
 
-static void note_stopped(const struct heartbeat_watch *watch, struct cluster_state *state)
+/* With "auto_failback legacy", Heartbeat does not record which groups a node holds. */
+void heartbeat_watch_list(const struct heartbeat_watch *watch)
 {
-    for (size_t i = 0; watch->stopped && !watch->moves && i < state->resource_count; i++) {
-        struct cluster_resource *resource = &state->resources[i];
-        struct cluster_node *node =
-            resource->place_count ? cluster_node(state, resource->places[0].node) : NULL;
-        if (!node || !node->local || !heartbeat_is_stopped(watch, resource->name))
-            continue;
-        resource->state = CLUSTER_RESOURCE_STOPPED;
-        resource->failed = true;
-        resource->place_count = 0;
-        node->resources--;
-        add_failure(state, resource, node->name);
+    struct listing listing = {.watch = watch};
+    AUTO_FREE char *haresources = haresources_read();
+    AUTO_FREE char *ha_cf = heartbeat_read(HEARTBEAT_FOLDER, "ha.cf");
+    if (haresources && ha_cf && heartbeat_failback(ha_cf) != FAILBACK_LEGACY)
+        haresources_each(haresources, list_resource, &listing);
+    heartbeat_findings_clear(watch->findings);
+    *watch->findings = listing.new;
+}
+
+/* Read the other node's findings. Return whether any has changed. */
+static bool read_peer(const struct heartbeat_watch *watch, const struct cluster_state *state)
+{
+    const struct cluster_node *peer = NULL;
+    bool changed = false;
+    for (size_t i = 0; i < state->node_count; i++)
+        peer = state->nodes[i].local ? peer : &state->nodes[i];
+    for (size_t i = 0; peer && i < watch->findings->count; i++) {
+        struct heartbeat_resource *resource = &watch->findings->resources[i];
+        const unsigned told = watch->host->told(watch->host, peer->name, resource->name);
+        changed |= told != resource->peer;
+        resource->peer = told;
     }
+    return changed;
 }
 
 static void take_report(struct heartbeat_watch *watch)
@@ -147,7 +184,9 @@ static void take_report(struct heartbeat_watch *watch)
     state->engine = heartbeat_engine.name;
     watch->moves = strstr(report, "\nresources transition\n");
     heartbeat_status_add(report, haresources, watch->held, state);
-    note_stopped(watch, state);
+    heartbeat_watch_list(watch);
+    read_peer(watch, state);
+    heartbeat_findings_apply(watch->findings, state);
     if (has_other(state))
         state->differ = cluster_text(state, watch->differ);
     publish_state(watch, state);
@@ -157,15 +196,15 @@ void heartbeat_watch_refresh(struct heartbeat_watch *watch)
 {
     if (watch->program && heartbeat_runs(watch))
         take_report(watch);
+    else
+        tell_findings(watch);
+    watch->heard(watch->arg);
 }
 
-void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *names)
+void heartbeat_watch_hear(struct heartbeat_watch *watch)
 {
-    if (!strcmp(watch->stopped ? watch->stopped : "", names ? names : ""))
-        return;
-    free(watch->stopped);
-    watch->stopped = xstrdup(names);
-    heartbeat_watch_refresh(watch);
+    if (heartbeat_runs(watch) && read_peer(watch, watch->state))
+        heartbeat_watch_refresh(watch);
 }
 
 /*
@@ -276,9 +315,9 @@ void heartbeat_watch_end(struct heartbeat_watch *watch, uv_close_cb closed)
     watch->program = watch->files = NULL;
     text_free(&watch->report);
     free(watch->last);
-    free(watch->stopped);
+    heartbeat_findings_clear(watch->findings);
     cluster_state_unref(watch->state);
-    watch->last = watch->stopped = NULL;
+    watch->last = NULL;
     watch->state = NULL;
     uv_close((uv_handle_t *)&watch->due, closed);
 }

@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 
+#include "backends/cluster/heartbeat/findings.h"
 #include "backends/cluster/model/engine.h"
 #include "base/text.h"
 
@@ -16,7 +17,8 @@ struct program;
 /** The socket for Heartbeat's clients. It exists only while Heartbeat runs. */
 #define HEARTBEAT_SOCKET "/run/heartbeat/register"
 
-/** The known state of Heartbeat. Zero it and set `host` before heartbeat_watch_begin(). */
+/** The known state of Heartbeat. Zero it, and set `host` and `findings` before
+ * heartbeat_watch_begin(). */
 struct heartbeat_watch {
     struct cluster_host *host;
     struct program *program; /**< noria-heartbeat, or NULL. */
@@ -36,13 +38,9 @@ struct heartbeat_watch {
     bool moves; /**< Resources are moving between the nodes. */
     /** This node has lacked the groups that prefer it, and their status was not checked since. */
     bool awaits_start;
-    /**
-     * The resources that Heartbeat has assigned to this node but that are not running, in the form
-     * " a b ". Owned.
-     */
-    char *stopped;
+    struct heartbeat_findings *findings; /**< Borrowed. The watch fills and clears it. */
     struct cluster_state *state; /**< The last published state, or NULL if there is none yet. */
-    void (*heard)(void *arg);    /**< Called after each report from Heartbeat. */
+    void (*heard)(void *arg);    /**< Called after each report, refresh or end of Heartbeat. */
     void *arg;
 };
 
@@ -55,20 +53,17 @@ bool heartbeat_runs(const struct heartbeat_watch *watch);
 /** Return whether `node` is this node's name. */
 bool heartbeat_is_local(const char *node);
 
-/** Return whether a resource is listed in watch->stopped. */
-bool heartbeat_is_stopped(const struct heartbeat_watch *watch, const char *resource);
-
 /** Return whether this node currently owns the groups whose preferred node is `preferred`. */
 bool heartbeat_holds(const struct heartbeat_watch *watch, const char *preferred);
 
-/** Publish the state again. Call it after haresources has changed. */
+/** Make watch->findings list the resources of haresources, and note which this node holds. */
+void heartbeat_watch_list(const struct heartbeat_watch *watch);
+
+/** Publish the state again. Call it after haresources or a finding has changed. */
 void heartbeat_watch_refresh(struct heartbeat_watch *watch);
 
-/**
- * Set watch->stopped to a copy of `names`, which may be NULL. If the value has changed, publish the
- * cluster state again.
- */
-void heartbeat_watch_set_stopped(struct heartbeat_watch *watch, const char *names);
+/** Publish the state again if the other node has told new findings. */
+void heartbeat_watch_hear(struct heartbeat_watch *watch);
 
 /** Stop monitoring Heartbeat. closed() is called later, and `watch` may then be freed. */
 void heartbeat_watch_end(struct heartbeat_watch *watch, uv_close_cb closed);

@@ -9,6 +9,7 @@
 #ifndef NORIA_CLUSTER_MODEL_ENGINE_H
 #define NORIA_CLUSTER_MODEL_ENGINE_H
 
+#include <jansson.h>
 #include <uv.h>
 
 #include "agent/datastore/snapshot.h"
@@ -179,6 +180,13 @@ struct cluster_host {
      *     this engine does not run on this node.
      */
     void (*changed)(struct cluster_host *host, struct cluster_state *state);
+    /**
+     * Replace the numbers that the device group gets from this node, by the names of resources.
+     * @param notes A JSON object, whose reference passes to the callee.
+     */
+    void (*tell)(struct cluster_host *host, json_t *notes);
+    /** Return the number that a node has told about a resource, or 0. */
+    unsigned (*told)(const struct cluster_host *host, const char *node, const char *resource);
     /** The engine calls this after close(), once all its libuv handles are closed. */
     void (*closed)(struct cluster_host *host);
     void *arg; /**< Private data of the backend. */
@@ -206,6 +214,8 @@ struct cluster_engine {
      * Query the cluster's state without waiting for an event. NULL if the engine polls by itself.
      */
     void (*ask)(void *engine);
+    /** Called when a result of host->told() may have changed. This callback may be NULL. */
+    void (*hear)(void *engine);
     /** Carry out an operator's command, such as standby or move. */
     void (*command)(void *engine, const struct cluster_command *command);
     /**

@@ -18,6 +18,7 @@ struct cluster_peers {
      * confirmation.
      */
     bool together;
+    bool lacks_node; /**< A node of the cluster does not receive the change now. */
     /**
      * This node does not update the resource manager's configuration, because another member does
      * that.

@@ -71,6 +71,8 @@ struct cluster_node {
     bool planned; /**< The node is offline because it was stopped, and not because it failed. */
     bool fenced;  /**< The node is offline because it was fenced. */
     bool leaving; /**< The node is shutting down. */
+    /** The node holds a failed resource, which the cluster manager does not move by itself. */
+    bool keeps_failed;
     /** A static string that names the fault that bars the node from running resources, or NULL. */
     const char *unfit;
     bool remote;        /**< The node runs resources without being a cluster member. */
@@ -97,6 +99,9 @@ struct cluster_resource {
     const char *name, *agent;
     uint32_t number; /**< The row index in the MIB table. The backend assigns it, not the engine. */
     const char *member_of; /**< The group, clone or bundle that contains the resource, or NULL. */
+    /** The node that keeps the failed resource, if it has worked on its former node, or NULL. */
+    const char *stranded;
+    const char *doubt; /**< Sentences on a status that contradicts the cluster manager, or NULL. */
     enum cluster_resource_state state;
     bool disabled, managed, failed, blocked, orphaned;
     bool demoted;       /**< An operator has requested that the resource have no primary. */
