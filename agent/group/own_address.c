@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/core/sharing.h"
 #include "agent/group/fixed_addresses.h"
 #include "agent/group/internal.h"
 #include "base/ip_address.h"
@@ -98,4 +99,18 @@ json_t *group_fixed_addresses(const struct snapshot *configuration)
             json_object_set_new(fixed, text, json_true());
     freeifaddrs(all);
     return fixed;
+}
+
+const char *group_find_member(const struct group *group, const char *host, const char *address)
+{
+    const char *found = NULL;
+    for (size_t i = 0; group && i < group->membership.roster.count; i++) {
+        const struct roster_member *member = &group->membership.roster.members[i];
+        if (sharing_same_node(member->name, host))
+            return member->name;
+        ROSTER_EACH_LINK(&group->membership.roster, link)
+            if (same_string(member->addresses[link], address))
+                found = member->name;
+    }
+    return found;
 }

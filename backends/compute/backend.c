@@ -16,7 +16,7 @@
 
 static void on_members(void *compute)
 {
-    compute_report_jobs(compute);
+    compute_follow_duty(compute);
     compute_follow_checks(compute);
 }
 
@@ -36,17 +36,17 @@ static enum outcome compute_start(struct backend *backend, const struct snapshot
     compute->writer = console_new(backend->loop, AREA_COMPUTE);
     uv_mutex_init(&compute->lock);
     uv_timer_init(backend->loop, &compute->tick);
-    uv_timer_init(backend->loop, &compute->jobs_due);
-    compute->tick.data = compute->jobs_due.data = compute;
+    uv_timer_init(backend->loop, &compute->own.due);
+    compute->tick.data = compute->own.due.data = compute;
     backend->data = compute;
     backend_report_up(backend);
     compute_workplace_open(compute);
     compute->follower = (struct readiness_follower){
         .changed = on_members, .serves_in_place = serves_in_place, .arg = compute};
     readiness_follow(backend->agent, &compute->follower);
-    compute_report_jobs(compute);
     compute_reconcile(compute, running);
     compute_watch(compute, running);
+    compute_follow_duty(compute);
     return DONE;
 }
 
@@ -82,11 +82,12 @@ static void compute_stop(struct backend *backend)
     readiness_unfollow(backend->agent, &compute->follower);
     compute_changes_end(compute);
     program_cancel(compute->statistics);
+    program_cancel(compute->own.program);
     compute_jobs_end(compute);
     console_free(compute->reader);
     console_free(compute->writer);
     uv_timer_stop(&compute->tick);
-    uv_close((uv_handle_t *)&compute->jobs_due, close_tick);
+    uv_close((uv_handle_t *)&compute->own.due, close_tick);
 }
 
 static enum outcome compute_adopt(const struct schema *schema, struct lyd_node **tree,

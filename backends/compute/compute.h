@@ -97,6 +97,15 @@ struct compute_drift {
     bool postponed;
 };
 
+/** What a member of a device group knows about its own compute node (maintenance.c). */
+struct compute_own {
+    uv_timer_t due;          /**< Begins the next round of questions to slurmctld. */
+    struct program *program; /**< The running question, or NULL. */
+    bool in_maintenance;     /**< The member's duty when the round began. */
+    bool takes_jobs;         /**< The controller's agent has not drained the node yet. */
+    bool lacks_controller;   /**< No controller has answered the last ping. */
+};
+
 struct asking;
 struct compute_change;
 struct reloading;
@@ -152,7 +161,7 @@ struct compute {
      */
     struct steering_workplace workplace;
     struct readiness_follower follower;
-    uv_timer_t jobs_due; /**< The timer that repeats compute_report_jobs(). */
+    struct compute_own own;
     /** The number of pending drain and resume commands that the agent has issued automatically. */
     unsigned automatic;
     /**
@@ -218,11 +227,10 @@ enum outcome compute_may_resume(struct compute *compute, const struct compute_no
                                 struct error *err);
 
 /**
- * While this machine is in maintenance, report every second which jobs still run on it. Defined in
- * maintenance.c.
- * @param arg The struct compute.
+ * Begin to follow this machine's own compute node, or adapt to a new duty of this member. Defined
+ * in maintenance.c.
  */
-void compute_report_jobs(void *arg);
+void compute_follow_duty(struct compute *compute);
 
 /*
  * Weight or drain the real servers of the virtual servers that follow the pool's nodes
@@ -314,6 +322,9 @@ const struct conf_controller *compute_own_controller(const struct conf_pool *poo
 
 /** Whether slurmctld runs on this machine. */
 bool compute_has_controller(const char *file);
+
+/** Whether slurmd runs on this machine. */
+bool compute_has_slurmd(const char *file);
 
 /**
  * Make slurmctld load its file.

@@ -14,6 +14,7 @@
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
 #include "agent/event/published.h"
+#include "agent/group/fixed_addresses.h"
 #include "backends/compute/compute.h"
 #include "base/clock.h"
 #include "base/milliseconds.h"
@@ -66,12 +67,6 @@ static bool may_end_drain(const struct compute_node *node)
             compute_reason_is_forgotten_job(node, clock_in(-milliseconds_now() * 1000000)));
 }
 
-/* Return whether a node is neither drained nor down, and has no reason set. */
-static bool is_free(const struct compute_node *node)
-{
-    return !(node->flags & COMPUTE_DRAIN) && !node->reason && node->base != COMPUTE_DOWN;
-}
-
 static void on_found(void *arg, const struct command_fault *fault)
 {
     struct automatic *automatic = arg;
@@ -80,7 +75,7 @@ static void on_found(void *arg, const struct command_fault *fault)
         automatic->found ? compute_state_parse(automatic->found, NULL, NULL) : NULL;
     const struct compute_node *node = compute_node_find(state, automatic->node);
     bool drain = *automatic->reason;
-    bool wanted = node && (drain ? is_free(node) : may_end_drain(node));
+    bool wanted = node && (drain ? compute_node_is_free(node) : may_end_drain(node));
     automatic->found = NULL;
     compute_state_unref(state);
     AUTO_FREE char *text =
@@ -152,7 +147,7 @@ static void drain_failed(struct compute *compute, const struct steering_key *key
     const struct compute_node *node = server.verdict.health == STEERING_DOWN
                                           ? compute_node_at(compute->view.state, key->address)
                                           : NULL;
-    if (!node || !is_free(node))
+    if (!node || !compute_node_is_free(node))
         return;
     error_of(compute, key, error);
     snprintf(reason, sizeof(reason), REASON_OURS "%.60s: %.120s", key->virtual_server, error);
@@ -182,14 +177,17 @@ static bool look_at_servers(struct compute *compute, const char *name, const cha
     return down;
 }
 
-static const char *member_of(const struct compute_node *node)
+/* Return the name of the member that a node is, or else the name of the node's host. */
+static const char *member_of(const struct compute *compute, const struct compute_node *node)
 {
-    return node->host_name ? node->host_name : node->name;
+    const char *host = node->host_name ? node->host_name : node->name;
+    const char *member = group_find_member(compute->backend->agent->group, host, node->address);
+    return member ? member : host;
 }
 
 static bool is_in_maintenance(const struct compute *compute, const struct compute_node *node)
 {
-    return readiness_member_in_maintenance(compute->backend->agent, member_of(node));
+    return readiness_member_in_maintenance(compute->backend->agent, member_of(compute, node));
 }
 
 /* Whether the cause of a drain has ended, for a node that may_end_drain() accepts. */
@@ -204,7 +202,7 @@ static bool is_over(struct compute *compute, const struct compute_node *node)
         return compute_may_resume(compute, node, &err) == DONE;
     }
     if (!strcmp(node->reason, REASON_MAINTENANCE))
-        return readiness_member_has_told(compute->backend->agent, member_of(node));
+        return readiness_member_has_told(compute->backend->agent, member_of(compute, node));
     /*
      * The node was drained because it is being removed. Keep it drained during a change of
      * slurm.conf, since only the change's result shows whether it is still being removed.
@@ -239,7 +237,7 @@ enum outcome compute_may_resume(struct compute *compute, const struct compute_no
     if (is_in_maintenance(compute, node))
         return refuse(err, TAG_IN_USE, NULL,
                       "The member %s is in maintenance. End that first: noria group take-back %s",
-                      member_of(node), member_of(node));
+                      member_of(compute, node), member_of(compute, node));
     if (node->address && steering_host_drains(compute->backend->agent, node->address, reason))
         return refuse(err, TAG_IN_USE, NULL,
                       "An order for its host drains the node %s. End that order: noria resume "
@@ -257,7 +255,7 @@ enum outcome compute_may_resume(struct compute *compute, const struct compute_no
 static void follow_hosts(struct compute *compute, const struct compute_node *node)
 {
     char reason[STEERING_REASON_SIZE], text[REASON_SIZE];
-    if (!node->address || !is_free(node) ||
+    if (!node->address || !compute_node_is_free(node) ||
         !steering_host_drains(compute->backend->agent, node->address, reason))
         return;
     snprintf(text, sizeof(text), REASON_HOST "%.150s", *reason ? reason : "it drains");
@@ -273,9 +271,9 @@ void compute_follow_checks(struct compute *compute)
         const struct compute_node *node = &state->nodes[i];
         if (may_end_drain(node) && is_over(compute, node))
             order(compute, node, "");
-        else if (is_free(node) && host_names_has(&compute->leaving, node->name))
+        else if (compute_node_is_free(node) && host_names_has(&compute->leaving, node->name))
             order(compute, node, REASON_LEAVING);
-        else if (is_free(node) && is_in_maintenance(compute, node))
+        else if (compute_node_is_free(node) && is_in_maintenance(compute, node))
             order(compute, node, REASON_MAINTENANCE);
         else
             follow_hosts(compute, node);

@@ -10,6 +10,7 @@
  * only if the fault lasts longer.
  */
 #define PASSING_S 5   /* A daemon does not reply while it restarts. */
+#define RESTART_S 8   /* Likewise, for a member that does not know of the restart. */
 #define PING_S 10     /* The controllers are pinged again within this time. */
 #define RESUMING_S 10 /* A resumed node counts as silent at first. The next read may wait 5 s. */
 #define STARTING_S 30 /* slurmctld restarts, and its nodes register again. */
@@ -20,7 +21,7 @@
  */
 #define NODES_MAX 100
 
-enum { TOPIC_STATE, TOPIC_DRIFT, TOPIC_KEPT };
+enum { TOPIC_STATE, TOPIC_DRIFT, TOPIC_KEPT, TOPIC_MEMBER };
 
 enum kind {
     KIND_NODE_DOWN,
@@ -46,6 +47,7 @@ enum kind {
     KIND_KEY,
     KIND_DRIFT,
     KIND_CHANGE_WAITS,
+    KIND_UNREACHABLE,
     KIND_NONE
 };
 
@@ -90,6 +92,10 @@ static const struct condition_kind kinds[] = {
     [KIND_CHANGE_WAITS] = {"noria-compute:compute-change-waits", "change waits",
                            ALARM(ALARM_WARNING), .topic = TOPIC_KEPT,
                            .over = "The pool is as configured."},
+    /* The controller's own agent raises the alarm, and judges a commit that restarts slurmctld. */
+    [KIND_UNREACHABLE] = {"compute-controller-unreachable", "unknown", .severity = ALARM_CRITICAL,
+                          .delay = RESTART_S, .wait = WAIT_HIDDEN, .topic = TOPIC_MEMBER,
+                          .watch = WATCHED_NEVER},
 };
 
 const struct condition_table compute_conditions = CONDITION_TABLE(kinds);
@@ -390,6 +396,14 @@ void compute_judge_drift(const char *difference, bool unreadable, struct judgeme
     if (*difference)
         judgement_add(judgement, KIND_DRIFT, COMPUTE_TOP, "%s", difference)->severity =
             unreadable ? ALARM_MAJOR : ALARM_WARNING;
+}
+
+void compute_judge_member(bool lacks_controller, struct judgement *judgement)
+{
+    judgement->topic = TOPIC_MEMBER;
+    if (lacks_controller)
+        judgement_add(judgement, KIND_UNREACHABLE, COMPUTE_TOP,
+                      "No controller of the pool answers this compute node.");
 }
 
 void compute_judge_kept(const char *kept, struct judgement *judgement)

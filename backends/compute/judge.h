@@ -45,6 +45,12 @@ void compute_judge(const struct compute_facts *facts, struct judgement *judgemen
 void compute_judge_drift(const char *difference, bool unreadable, struct judgement *judgement);
 
 /**
+ * Add the conditions of a member that is a compute node, but no controller. This also sets
+ * judgement->topic.
+ */
+void compute_judge_member(bool lacks_controller, struct judgement *judgement);
+
+/**
  * Add a condition if slurm.conf still has things that are not configured, because jobs need them.
  * This also sets judgement->topic.
  * @param kept A description of those things, or "" if there are none.

@@ -1,59 +1,232 @@
 /*
- * Reports which jobs are still running on this machine while it is in maintenance.
+ * Follows the pool from a member of a device group that is a compute node.
  *
- * The Slurm controller drains the node (health.c). Only controllers have the pool in their
- * configuration, so other machines cannot query Slurm through it. The jobs are therefore found
- * through the sockets of slurmstepd, which are named SPOOL/NODE_JOB.STEP.
+ * Only controllers have the pool in their effective configuration. So the member asks slurmctld
+ * itself, with the slurm.conf of its slurmd. In a maintenance, it reports what keeps its node from
+ * being drained. The controller's agent orders that drain (health.c). At other times, the member
+ * only pings the controllers.
  */
-#include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-#include "backends/compute/compute.h"
+#include "agent/core/agent.h"
+#include "agent/core/sharing.h"
+#include "agent/datastore/lookup.h"
+#include "agent/event/conditions.h"
+#include "agent/group/fixed_addresses.h"
+#include "agent/program/command.h"
+#include "agent/replica/peers.h"
+#include "backends/compute/adopt.h"
+#include "backends/compute/judge.h"
+#include "base/path_probe.h"
+#include "distribution.h"
 
-#define AGAIN_MS 1000
-#define STEP_SOCKET "* /*_+([0-9]).+([0-9.])\n"
+#define DRAIN_AGAIN_MS 1000
+#define PING_AGAIN_MS 3000
+#define LIMIT_MS 25000
+#define OUTPUT_MAX ((size_t)1 << 20)
+#define ERRORS_MAX 4096
+
+/* Where slurmd keeps the file that it has fetched from the controller. */
+#define FETCHED_FILE "/run/slurm/conf/slurm.conf"
+
+/* Finding this machine's nodes. */
+
+static bool group_has_pool(const struct agent *agent)
+{
+    return agent->configured &&
+           leaf_value(compute_top(agent->schema, agent->configured), "cluster-name");
+}
+
+static const char *find_file(const struct compute *compute)
+{
+    if (compute->file)
+        return compute->file;
+    return path_answers(FETCHED_FILE) && !access(FETCHED_FILE, F_OK) ? FETCHED_FILE
+                                                                     : CONF_STANDARD_FILE;
+}
+
+/* Add the nodes of one NodeName line that have this machine's name, or one of its addresses. */
+static void add_own_nodes(const struct conf_pool *pool, const struct conf_entry *line,
+                          const char *host, const json_t *addresses, struct text *own)
+{
+    CLEANUP(host_names_free) struct host_names names = {0};
+    CLEANUP(host_names_free) struct host_names hosts = {0};
+    host_list_expand(line->head->value, NULL, &names, NULL);
+    host_list_expand(conf_value(line, "NodeHostname", line->head->value), NULL, &hosts, NULL);
+    for (size_t i = 0; i < names.count && i < hosts.count; i++) {
+        const struct conf_node *node = conf_node_find(pool, names.names[i]);
+        if (node &&
+            (sharing_same_node(hosts.names[i], host) || json_object_get(addresses, node->address)))
+            text_printf(own, "%s%s", own->length ? "," : "", node->name);
+    }
+}
 
 /*
- * Collect the IDs of the jobs that run on this machine.
- * @return false if the list of sockets cannot be read.
+ * Return this machine's nodes as a host list, which the caller frees. Return NULL if the machine is
+ * no compute node. A slurm.conf alone does not make it one, since a retired pool leaves that file.
  */
-static bool find_jobs(struct host_names *jobs)
+static char *find_own_nodes(const struct compute *compute)
 {
-    char line[512];
-    AUTO_FCLOSE FILE *sockets = fopen("/proc/self/net/unix", "re");
-    if (!sockets)
-        return false;
-    while (fgets(line, sizeof(line), sockets)) {
-        char *mark = strrchr(line, '_');
-        if (!mark || fnmatch(STEP_SOCKET, line, FNM_EXTMATCH))
-            continue;
-        mark[strcspn(mark, ".")] = '\0';
-        host_names_add(jobs, mark + 1);
+    const struct agent *agent = compute->backend->agent;
+    const char *file = find_file(compute);
+    char host[UV_MAXHOSTNAMESIZE] = "";
+    AUTO_FREE char *text = NULL;
+    CLEANUP(conf_pool_free) struct conf_pool pool = {0};
+    CLEANUP(text_free) struct text own = {0};
+    if (conf_text_read(file, &text, NULL) != DONE || !text)
+        return NULL;
+    json_auto_t *addresses = agent->running ? group_fixed_addresses(agent->running) : NULL;
+    gethostname(host, sizeof(host) - 1);
+    conf_pool_load(file, text, &pool, NULL);
+    for (size_t i = 0; i < pool.node_lines.count; i++)
+        add_own_nodes(&pool, &pool.node_lines.entries[i], host, addresses, &own);
+    if (!(own.length && group_has_pool(agent)) && !compute_has_slurmd(file))
+        return NULL;
+    /* The file lacks a dynamic node, whose name is that of its host. */
+    return own.length ? text_take(&own) : xformat("%.*s", (int)strcspn(host, "."), host);
+}
+
+/* Asking slurmctld. */
+
+static void on_due(uv_timer_t *timer);
+
+static void ask(struct compute *compute, char *const *arguments,
+                void (*done)(void *arg, const struct program_result *result))
+{
+    const struct program_variable variables[] = {{"SLURM_CONF", find_file(compute)}, {0}};
+    const struct program_options options = {.arguments = arguments,
+                                            .variables = variables,
+                                            .output_max = OUTPUT_MAX,
+                                            .errors_max = ERRORS_MAX,
+                                            .limit_ms = LIMIT_MS,
+                                            .done = done,
+                                            .arg = compute};
+    command_start(compute->backend->loop, options, &compute->own.program);
+}
+
+/* Finish a round of questions, and plan the next one. */
+static void rest(struct compute *compute, bool lacks_controller)
+{
+    struct agent *agent = compute->backend->agent;
+    struct compute_own *own = &compute->own;
+    own->program = NULL;
+    if (lacks_controller || own->lacks_controller) {
+        struct judgement judgement = {.table = &compute_conditions};
+        compute_judge_member(lacks_controller, &judgement);
+        conditions_publish(agent, COMPUTE_TOP, &judgement);
     }
-    host_names_unique(jobs);
-    return true;
+    own->lacks_controller = lacks_controller;
+    if (own->in_maintenance || replica_in_group(agent))
+        uv_timer_start(&own->due, on_due, own->in_maintenance ? DRAIN_AGAIN_MS : PING_AGAIN_MS, 0);
+}
+
+static void on_pinged(void *arg, const struct program_result *result)
+{
+    rest(arg, !result->fault && !strstr(result->output.text, " is UP"));
+}
+
+/*
+ * Tell the maintenance what it waits for. Both texts may be NULL.
+ * @param doubt Why jobs may run, although none is known.
+ */
+static void report(const struct compute *compute, const char *jobs, const char *doubt)
+{
+    readiness_set_remaining(compute->backend->agent, "compute", jobs);
+    readiness_set_remaining(compute->backend->agent, "doubt", doubt);
+}
+
+static void report_unknown(const struct compute *compute, const struct program_result *result)
+{
+    report(compute, NULL,
+           result->fault == PROGRAM_NO_FILE
+               ? "an unknown number of jobs of Slurm: install " NORIA_PACKAGE_SCONTROL
+               : "an unknown number of jobs of Slurm, whose controller does not answer");
+}
+
+static void on_jobs(void *arg, const struct program_result *result)
+{
+    struct compute *compute = arg;
+    const char *ids = result->output.text;
+    char text[96];
+    size_t count = 0;
+    for (const char *at = ids; (at = strchr(at, '\n')); at++)
+        count++;
+    if (count == 1)
+        snprintf(text, sizeof(text), "job %.*s of Slurm", (int)strcspn(ids, "\n"), ids);
+    else
+        snprintf(text, sizeof(text), "%zu jobs of Slurm", count);
+    if (command_succeeded(result))
+        report(compute, count ? text : NULL,
+               compute->own.takes_jobs ? "a node of Slurm that is not drained yet" : NULL);
+    else
+        report_unknown(compute, result);
+    rest(compute, false);
+}
+
+/*
+ * The jobs are listed after the nodes, so none can begin unseen. The nodes' state cannot replace
+ * that list: Slurm calls a node idle while its jobs are suspended.
+ */
+static void on_nodes(void *arg, const struct program_result *result)
+{
+    struct compute *compute = arg;
+    struct compute_state *state = compute_state_parse(xstrdup(result->output.text), NULL, NULL);
+    CLEANUP(text_free) struct text names = {0};
+    bool takes_jobs = false;
+    for (size_t i = 0; i < state->node_count; i++) {
+        text_printf(&names, "%s%s", i ? "," : "--nodelist=", state->nodes[i].name);
+        takes_jobs |= compute_node_is_free(&state->nodes[i]);
+    }
+    compute_state_unref(state);
+    /* Nobody drains the node of a pool that is not the group's. */
+    compute->own.takes_jobs = takes_jobs && group_has_pool(compute->backend->agent);
+    if (names.length) {
+        ask(compute, (char *[]){"squeue", "--noheader", "--all", "--format=%A", names.data, NULL},
+            on_jobs);
+        return;
+    }
+    if (strstr(result->output.text, " not found"))
+        report(compute, NULL, NULL);
+    else
+        report_unknown(compute, result);
+    rest(compute, false);
+}
+
+/* @param is_first A maintenance has just begun or ended, so the last report is void. */
+static void look(struct compute *compute, bool is_first)
+{
+    const bool drains = compute->own.in_maintenance;
+    const bool pings = !compute->file && group_has_pool(compute->backend->agent);
+    AUTO_FREE char *nodes = drains || pings ? find_own_nodes(compute) : NULL;
+    if (!nodes || !drains)
+        report(compute, NULL, NULL);
+    else if (is_first)
+        report(compute, NULL, "an unknown number of jobs of Slurm");
+    if (!nodes)
+        rest(compute, false);
+    else if (drains)
+        ask(compute, (char *[]){"scontrol", "--all", "show", "node", nodes, NULL}, on_nodes);
+    else
+        ask(compute, (char *[]){"scontrol", "ping", NULL}, on_pinged);
 }
 
 static void on_due(uv_timer_t *timer)
 {
-    compute_report_jobs(timer->data);
+    look(timer->data, false);
 }
 
-void compute_report_jobs(void *arg)
+void compute_follow_duty(struct compute *compute)
 {
-    struct compute *compute = arg;
-    struct agent *agent = compute->backend->agent;
-    const bool wanted = readiness_in_maintenance(agent);
-    CLEANUP(host_names_free) struct host_names jobs = {0};
-    char text[96] = "";
-    if (wanted && !find_jobs(&jobs))
-        snprintf(text, sizeof(text), "an unknown number of jobs of Slurm");
-    else if (jobs.count > 1)
-        snprintf(text, sizeof(text), "%zu jobs of Slurm", jobs.count);
-    else if (jobs.count)
-        snprintf(text, sizeof(text), "job %.20s of Slurm", *jobs.names);
-    readiness_set_remaining(agent, "compute", *text ? text : NULL);
-    if (wanted)
-        uv_timer_start(&compute->jobs_due, on_due, AGAIN_MS, 0);
+    struct compute_own *own = &compute->own;
+    const bool in_maintenance = readiness_in_maintenance(compute->backend->agent);
+    if (in_maintenance == own->in_maintenance &&
+        (own->program || uv_is_active((uv_handle_t *)&own->due)))
+        return;
+    program_cancel(own->program);
+    uv_timer_stop(&own->due);
+    own->in_maintenance = in_maintenance;
+    look(compute, true);
 }

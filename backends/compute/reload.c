@@ -112,16 +112,17 @@ static bool is_in_container(long pid)
     return process_has(pid, "status", numbers);
 }
 
-/* Find slurmctld by its systemd unit. Debian 13 runs 'slurmctld --systemd', without a PID file. */
-static pid_t find_in_unit(void)
+/* Find a daemon by its systemd unit. Debian 13 runs 'slurmctld --systemd', without a PID file. */
+static pid_t find_in_unit(const char *daemon)
 {
-    /* If this node does not run systemd, any slurmctld.service belongs to a container. */
+    AUTO_FREE char *unit = xformat("/%s.service", daemon);
+    /* If this node does not run systemd, any such unit belongs to a container. */
     AUTO_CLOSEDIR DIR *processes = has_systemd() ? opendir("/proc") : NULL;
     struct dirent *entry;
     while (processes && (entry = readdir(processes))) {
         long pid = strtol(entry->d_name, NULL, 10);
-        if (process_has(pid, "comm", "slurmctld") &&
-            process_has(pid, "cgroup", "/slurmctld.service") && !is_in_container(pid))
+        if (process_has(pid, "comm", daemon) && process_has(pid, "cgroup", unit) &&
+            !is_in_container(pid))
             return (pid_t)pid;
     }
     return 0;
@@ -146,17 +147,28 @@ static void read_setting(const char *name, const char *setting, char value[PATH_
     }
 }
 
-/* Return slurmctld's PID from its SlurmctldPidFile, or else from its systemd unit, or 0. */
-static pid_t find_process(const char *file)
+/* Return a daemon's PID from the file that `setting` names, or else from its systemd unit, or 0. */
+static pid_t find_daemon(const char *file, const char *daemon, const char *setting)
 {
-    char path[PATH_MAX] = "/run/slurmctld.pid";
-    read_setting(file, "SlurmctldPidFile", path);
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "/run/%s.pid", daemon);
+    read_setting(file, setting, path);
     AUTO_FREE char *text =
         path_answers(path) ? file_read_at(AT_FDCWD, path, OUTPUT_MAX, NULL) : NULL;
     long pid = text ? strtol(text, NULL, 10) : 0;
-    return process_has(pid, "comm", "slurmctld") && !process_has(pid, "status", "(zombie)")
+    return process_has(pid, "comm", daemon) && !process_has(pid, "status", "(zombie)")
                ? (pid_t)pid
-               : find_in_unit();
+               : find_in_unit(daemon);
+}
+
+static pid_t find_process(const char *file)
+{
+    return find_daemon(file, "slurmctld", "SlurmctldPidFile");
+}
+
+bool compute_has_slurmd(const char *file)
+{
+    return find_daemon(file, "slurmd", "SlurmdPidFile");
 }
 
 bool compute_has_controller(const char *file)

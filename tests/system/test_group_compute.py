@@ -1,6 +1,7 @@
 """A real Slurm pool whose two controllers are members of a device group; a third member is none."""
 
 import shutil
+import signal
 
 import pytest
 
@@ -42,7 +43,7 @@ def test_a_member_of_a_group_in_maintenance_gets_no_job(tmp_path):
             assert "<ok/>" in edit(head, pool.configuration())
             pool.start_nodes()
             job = pool.job()
-            wait_for(lambda: f"n1_{job}." in worker.node.run("ls", "/run/slurmd"), "the job")
+            wait_for(lambda: pool.job_state(job) == "RUNNING n1", "the job")
             waited = worker.noria("group", "maintenance", "--timeout", "3")
             assert waited.status == 1 and f"job {job} of Slurm" in waited.out + waited.err
             wait_for(lambda: "drain" in rows(head, "node")["n1"]["flag"], "the drain")
@@ -58,3 +59,49 @@ def test_a_member_of_a_group_in_maintenance_gets_no_job(tmp_path):
                 stays(lambda: pool.job_state(job) == "PENDING", "the job waits", 4)
             worker.do("group", "take-back")
             wait_for(lambda: pool.job_state(job) == "RUNNING n1", "the job to run")
+
+
+def await_remaining(member, text):
+    def is_named():
+        waited = member.noria("group", "maintenance", "--timeout", "1")
+        assert waited.status == 1, waited.out
+        return text in waited.out + waited.err
+    wait_for(is_named, f"the maintenance to wait for {text}")
+
+
+def test_the_controller_says_when_a_member_is_drained(tmp_path):
+    """Slurm knows the member n1 only by its address. The head is no compute node."""
+    with Pool(tmp_path / "pool", nodes=1) as pool:
+        machines = [pool.head, *pool.nodes]
+        with group_on(tmp_path, machines, [one.address for one in machines]) as (head, worker):
+            assert "<ok/>" in edit(head, pool.configuration(
+                nodes="<node><name>gpu</name><address>10.77.0.1</address></node>"))
+            worker.node.begin("slurmd", "-D", "-N", "gpu", "--conf-server", pool.head.address)
+            wait_for(pool.idle, "the node to be idle")
+            # This job has no process on its node, like a job between two steps.
+            pool.head.run("salloc", "--no-shell")
+            job = pool.head.run("squeue", "-h", "-o", "%A").strip()
+            await_remaining(worker, f"job {job} of Slurm")
+            pool.head.run("scontrol", "suspend", job)
+            wait_for(lambda: pool.head.run("sinfo", "-h", "-o", "%T").strip() == "drained",
+                     "Slurm to overlook the suspended job")
+            worker.stop()
+            worker.start()
+            await_remaining(worker, f"job {job} of Slurm")
+            pool.head.run("scancel", job)
+            worker.do("group", "maintenance")
+            worker.do("group", "take-back")
+            wait_for(pool.idle, "the node to be resumed")
+
+            pool.head.signal(signal.SIGTERM, "slurmctld")
+            wait_for(lambda: "No controller of the pool answers" in worker.noria().out,
+                     "the worker to miss the controller", pause=0.5)
+            assert worker.noria().status == 2
+            head.do("group", "maintenance")
+            head.do("group", "take-back")
+            await_remaining(worker, "whose controller does not answer")
+            head.stop()
+            pool.head.run("slurmctld")
+            await_remaining(worker, "not drained yet")
+            head.start()
+            worker.do("group", "maintenance")

@@ -454,6 +454,11 @@ const struct compute_partition *compute_partition_find(const struct compute_stat
     return NULL;
 }
 
+bool compute_node_is_free(const struct compute_node *node)
+{
+    return !(node->flags & COMPUTE_DRAIN) && !node->reason && node->base != COMPUTE_DOWN;
+}
+
 bool compute_node_serves(const struct compute_node *node)
 {
     return !node->flags && node->base >= COMPUTE_IDLE;
