@@ -146,7 +146,7 @@ restriction(const struct writer *writer, const char *partition, const struct con
 
 /*
  * Write a partition's line with the given state, and with the restrictions that were set with
- * scontrol.
+ * scontrol. The configured line follows as a comment.
  */
 static void write_partition(struct writer *writer, const struct conf_entry *entry,
                             const char *state)
@@ -164,7 +164,19 @@ static void write_partition(struct writer *writer, const struct conf_entry *entr
         if (one->restricts && !one->lost && !strcmp(one->name, name))
             conf_write_pair(writer->out, " ", one->setting, one->value);
     }
-    text_printf(writer->out, " State=%s\n", state);
+    text_printf(writer->out, " State=%s", state);
+    conf_write_pair(writer->out, CONF_CONFIGURED, "PartitionName", name);
+    write_settings(writer->out, entry, (const char *const[]){NULL});
+    text_add_string(writer->out, "\n");
+}
+
+void conf_drop_orders(char *text)
+{
+    for (char *mark; (mark = strstr(text, CONF_CONFIGURED));) {
+        const char *configured = mark + strlen(CONF_CONFIGURED);
+        char *newline = memrchr(text, '\n', (size_t)(mark - text));
+        memmove(newline ? newline + 1 : text, configured, strlen(configured) + 1);
+    }
 }
 
 /*

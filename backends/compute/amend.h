@@ -11,6 +11,9 @@
 #include "backends/compute/model/impact.h"
 #include "backends/compute/overrides.h"
 
+/** Follows a partition's line that has orders, and precedes the same line without them. */
+#define CONF_CONFIGURED " # only for noriad's reload, in place of: "
+
 /** What has to be preserved in the new slurm.conf. All pointers are borrowed. */
 struct conf_amendment {
     /**
@@ -37,5 +40,11 @@ struct conf_amendment {
  * @return A string that the caller frees, or NULL if out of memory.
  */
 char *conf_amend(const struct conf_amendment *amendment);
+
+/**
+ * Take the orders and restrictions of partitions out of a text of conf_amend(), in place. They stay
+ * in the file if the agent is killed during a reload, and would then pass for configured settings.
+ */
+void conf_drop_orders(char *text);
 
 #endif

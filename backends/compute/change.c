@@ -46,7 +46,7 @@ struct compute_change {
     /* The path of the temporary slurm.conf for scontrol's syntax check, while that file exists. */
     char *trial;
     bool touched; /* The file or a partition has been changed. */
-    bool started; /* slurmctld was started only to list the jobs. */
+    bool started; /* slurmctld was started only for the survey. */
     unsigned surveys, deletions;
     /* The change waits for one of these three: a program, a reload or a timer. */
     struct program *program;
@@ -514,15 +514,17 @@ static void on_started(void *arg, const char *fault)
 /*
  * List the jobs that the change would affect, if necessary, and otherwise continue with the change.
  * Jobs keep running while slurmctld is stopped. If the change could kill any, a stopped slurmctld
- * is therefore first started with its current file, to list them.
+ * is therefore first started with its current file, to list them. The same is done if only that
+ * file still has the orders for partitions.
  */
 static void look(struct compute_change *change)
 {
     struct compute_result *result = &change->result;
     bool harms = conf_can_end_jobs(&change->draft.disk, &change->draft.wanted);
     result->ran = compute_has_controller(result->name);
-    change->started =
-        !result->ran && harms && !is_dry(change) && compute_has_saved_jobs(&change->draft.disk);
+    const bool has_orders = result->before && strstr(result->before, CONF_CONFIGURED);
+    change->started = !result->ran && (harms || has_orders) && !is_dry(change) &&
+                      compute_has_saved_jobs(&change->draft.disk);
     if (result->ran && !result->before)
         finish(change,
                refuse(&result->error, TAG_DATA_MISSING, COMPUTE_TOP "/configuration-file",

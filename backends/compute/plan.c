@@ -99,6 +99,16 @@ static enum outcome load_made(const struct schema *schema, const struct snapshot
     return text ? conf_pool_load(name, text, pool, err) : fail_memory(err);
 }
 
+static enum outcome load_without_orders(const char *name, const char *text, struct conf_pool *pool,
+                                        struct error *err)
+{
+    AUTO_FREE char *plain = strdup(text);
+    if (!plain)
+        return fail_memory(err);
+    conf_drop_orders(plain);
+    return conf_pool_load(name, plain, pool, err);
+}
+
 static enum outcome make(const struct schema *schema, const struct compute_request *request,
                          struct compute_draft *draft, struct compute_result *result)
 {
@@ -136,10 +146,11 @@ enum outcome compute_draft_make(const struct schema *schema, const struct comput
     if (name)
         outcome = conf_text_read(name, &result->before, err);
     if (outcome == DONE && name)
-        outcome =
-            conf_pool_load(name, result->before ? result->before : conf_new, &draft->disk, err);
+        outcome = load_without_orders(name, result->before ? result->before : conf_new,
+                                      &draft->disk, err);
     if (outcome == DONE && earlier)
-        outcome = conf_pool_load(name, earlier->before ? earlier->before : "", &draft->wanted, err);
+        outcome =
+            load_without_orders(name, earlier->before ? earlier->before : "", &draft->wanted, err);
     else if (outcome == DONE)
         outcome = make(schema, request, draft, result);
     if (outcome != DONE || !name)
