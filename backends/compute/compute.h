@@ -170,7 +170,7 @@ struct compute {
      */
     uint64_t decided;
     atomic_bool wanted; /**< Somebody has asked for slurmctld's statistics. */
-    uv_mutex_t lock;    /**< Guards 'view'. */
+    uv_mutex_t lock;    /**< Guards 'view' and 'last'. */
     struct compute_view view;
 };
 

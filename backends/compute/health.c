@@ -290,16 +290,19 @@ void compute_follow_checks(struct compute *compute)
 static bool has(void *arg, const char *address)
 {
     const struct compute *compute = arg;
-    return compute_node_at(compute->view.state, address);
+    return compute_node_at(compute->last, address);
 }
 
+/* Without a controller, a node stays as busy as it was. A node that is not drained may get a job.
+ */
 static bool is_busy(void *arg, const char *address)
 {
-    struct compute_view view;
-    compute_view_take(arg, &view);
-    const struct compute_node *node = compute_node_at(view.state, address);
-    bool busy = node && node->cpus_allocated;
-    compute_view_end(&view);
+    struct compute *compute = arg;
+    uv_mutex_lock(&compute->lock);
+    const struct compute_node *node = compute_node_at(compute->last, address);
+    const bool busy = node && (node->cpus_allocated || compute_node_is_free(node) ||
+                               (node->state && strstr(node->state, "+completing")));
+    uv_mutex_unlock(&compute->lock);
     return busy;
 }
 

@@ -77,14 +77,15 @@ void compute_view_end(struct compute_view *view)
 static void set_state(struct compute *compute, struct compute_state *state, const char *reason)
 {
     struct compute_state *before = compute->view.state, *last = compute->last;
+    const bool replaces_last = state || !compute->file;
     uv_mutex_lock(&compute->lock);
     compute->view.state = state;
+    if (replaces_last)
+        compute->last = state ? compute_state_ref(state) : NULL;
     snprintf(compute->view.reason, sizeof(compute->view.reason), "%s", reason);
     uv_mutex_unlock(&compute->lock);
     if (state) {
-        compute->last = compute_state_ref(state);
         compute_notify(compute, last, state);
-        compute_state_unref(last);
         compute_drift_check_state(compute, state);
         compute_follow_checks(compute);
         compute_lead_servers(compute);
@@ -94,6 +95,8 @@ static void set_state(struct compute *compute, struct compute_state *state, cons
     }
     compute_observe(compute);
     compute_state_unref(before);
+    if (replaces_last)
+        compute_state_unref(last);
 }
 
 static void begin_look(struct compute *compute)
@@ -309,7 +312,5 @@ void compute_watch(struct compute *compute, const struct snapshot *running)
     }
     uv_timer_stop(&compute->tick);
     set_state(compute, NULL, "");
-    compute_state_unref(compute->last);
-    compute->last = NULL;
     conditions_forget(compute->backend->agent, &compute_conditions, COMPUTE_TOP);
 }

@@ -288,6 +288,7 @@ static char *make_request(const struct target *target, const char *name)
 struct progress {
     uint64_t all, drained, connections;
     uint64_t cut; /* The connections that the time-out has cut. */
+    bool exists;  /* The agent has the order. A host may have it without any real server. */
     bool goes_on; /* The drain goes on where the agent can see it. */
     bool unheard; /* The agent does not hear some member of its device group. */
 };
@@ -296,6 +297,7 @@ struct progress {
 static void note_members(const struct lyd_node *order, struct progress *progress)
 {
     const bool unheard = data_find(order, "unheard-member");
+    progress->exists = true;
     progress->unheard |= unheard;
     progress->cut += data_number(order, "connections-cut");
     progress->goes_on |=
@@ -352,7 +354,7 @@ static enum status wait_for_end(struct session *session, const struct target *ta
                                             : read_server(session, target, &now, &err);
         if (outcome != DONE)
             return command_failed(&err);
-        if (!now.all) {
+        if (!now.exists) {
             terminal_error("somebody has taken the order back");
             look_log(session, 6,
                      (char *[]){"log", "-n", "1", "--since", "1m", "taken back by", NULL});
@@ -361,7 +363,9 @@ static enum status wait_for_end(struct session *session, const struct target *ta
         *end = now;
         if (!now.goes_on)
             break;
-        if (now.connections != last.connections || now.drained != last.drained)
+        if (!now.all && !last.exists)
+            terminal_print(PLAIN, "Waiting for the host's jobs to end.\n");
+        else if (now.connections != last.connections || now.drained != last.drained)
             terminal_print(PLAIN,
                            "%" PRIu64 " of %" PRIu64 " real servers have drained, %" PRIu64
                            " connections left\n",
@@ -399,9 +403,10 @@ static enum status wait_for_member(struct session *session, const void *arg)
                          : read_host(session, target->host, &now, &err);
     if (outcome != DONE)
         return command_failed(&err);
-    if (now.all)
+    const bool waits = now.all || now.goes_on;
+    if (waits)
         terminal_print(PLAIN, "Waiting for %s.\n", session_member(session));
-    const enum status status = now.all ? wait_for_end(session, target, &now) : STATUS_WELL;
+    const enum status status = waits ? wait_for_end(session, target, &now) : STATUS_WELL;
     if (now.cut > *visit->cut)
         *visit->cut = now.cut;
     return status;

@@ -11,11 +11,13 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from cli import Terminal
 from compute import COMPUTE, SETTINGS, Pool, action, node, rows
 from faults import steps_traced
 from netconf import RpcError, item, items, stays, wait_for
 from test_compute import alarms
 from test_compute_files import commit
+from test_host_orders import hosts
 
 
 @pytest.fixture(name="pool")
@@ -34,6 +36,24 @@ def fixture_agent(pool, daemon_factory):
 def partition(name):
     return (f'<compute-pool xmlns="{COMPUTE}"><partition><name>{name}</name><nodes>ALL</nodes>'
             "</partition></compute-pool>")
+
+
+def test_the_drain_of_a_host_without_real_servers_waits_for_its_job(pool, agent):
+    commit(agent, pool.configuration())
+    pool.start_nodes()
+    job = pool.job()
+    wait_for(lambda: node(agent, "n1").get("cpus-allocated") == "1", "the job")
+    waiting = Terminal(agent, "drain", "--host", pool.nodes[0].address, "--wait")
+    waiting.wait_for("Waiting for the host's jobs")
+    pool.head.signal(signal.SIGTERM, "slurmctld")
+    wait_for(lambda: not rows(agent, "node"), "the state to be unknown")
+    with agent.session() as session:
+        assert hosts(session)[pool.nodes[0].address]["drained"] == "false"
+    pool.head.run("slurmctld")
+    pool.head.run("scancel", job)
+    done = waiting.end()
+    assert done.status == 0 and "Drained" in done.out
+    assert pool.head.run("sinfo", "-h", "-o", "%T").startswith("drained")
 
 
 def test_alarms_go_with_their_pool(pool, agent):
@@ -116,6 +136,33 @@ def test_two_commits_at_once_are_both_taken(pool, agent, tmp_path):
             thread.join()
     assert not faults
     wait_for(lambda: set(rows(agent, "partition")) == {"all", "a", "b"}, "both partitions")
+
+
+@pytest.mark.parametrize("stopped", [False, True], ids=["controller runs", "controller stopped"])
+def test_orders_for_a_partition_survive_a_kill_inside_a_commit(pool, agent, tmp_path, stopped):
+    commit(agent, pool.configuration())
+    before = pool.conf.read_text()
+    pool.head.run("scontrol", "update", "partitionname=all", "state=down", "allowgroups=root")
+    real, slow, tool = tmp_path / "real", tmp_path / "slow", "/usr/bin/scontrol"
+    reached = tmp_path / "reached"
+    real.write_bytes(pathlib.Path(tool).read_bytes())
+    slow.write_text(f'#!/bin/sh\nif [ "$1" = reconfigure ] && mkdir {reached} 2>/dev/null; then\n'
+                    f'exec sleep 25; fi\nexec {real} "$@"\n')
+    for program in (real, slow):
+        program.chmod(0o755)
+    pool.head.run("mount", "--bind", str(slow), tool)
+    with ThreadPoolExecutor() as threads:
+        threads.submit(commit, agent, partition("late"))
+        wait_for(reached.exists, "the reload")
+        agent.kill()
+    if stopped:
+        pool.head.signal(signal.SIGTERM, "slurmctld")
+        wait_for(lambda: not pool.head.pids("slurmctld"), "the controller to end")
+    agent.start()
+    wait_for(lambda: "is written anew" in agent.log(), "the agent to put the file back")
+    assert pool.conf.read_text() == before
+    shown = pool.head.run("scontrol", "show", "partition", "all")
+    assert "State=DOWN" in shown and "AllowGroups=root" in shown
 
 
 def test_an_order_outlives_its_pool(pool, agent, tmp_path):
