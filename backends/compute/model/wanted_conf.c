@@ -26,6 +26,7 @@ const char conf_new[] =
     "SelectTypeParameters=CR_CPU\n"
     "RebootProgram=/sbin/reboot\n"
     "ResumeTimeout=600 # the time for a reboot; power-saving replaces this line\n"
+    "# With 2, a node that you set down returns at its next answer. Drain it instead.\n"
     "ReturnToService=2 # with 1, a node stays down after each reboot that Slurm has not ordered\n"
     "# slurmctld asks each slurmd this often, also without a HealthCheckProgram.\n"
     "HealthCheckInterval=20\n";
