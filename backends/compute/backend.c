@@ -24,7 +24,7 @@ static void on_members(void *compute)
 static bool serves_in_place(void *arg)
 {
     const struct compute *compute = arg;
-    return compute->view.state;
+    return compute->view.state || compute->own.contact == COMPUTE_ANSWERED;
 }
 
 static enum outcome compute_start(struct backend *backend, const struct snapshot *running,

@@ -101,9 +101,10 @@ struct compute_drift {
 struct compute_own {
     uv_timer_t due;          /**< Begins the next round of questions to slurmctld. */
     struct program *program; /**< The running question, or NULL. */
-    bool in_maintenance;     /**< The member's duty when the round began. */
-    bool takes_jobs;         /**< The controller's agent has not drained the node yet. */
-    bool lacks_controller;   /**< No controller has answered the last ping. */
+    /** Whether a controller has answered in the last round. */
+    enum compute_contact { COMPUTE_UNASKED, COMPUTE_ANSWERED, COMPUTE_UNANSWERED } contact;
+    bool in_maintenance; /**< The member's duty when the round began. */
+    bool takes_jobs;     /**< The controller's agent has not drained the node yet. */
 };
 
 struct asking;

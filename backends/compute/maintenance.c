@@ -108,24 +108,27 @@ static void ask(struct compute *compute, char *const *arguments,
 }
 
 /* Finish a round of questions, and plan the next one. */
-static void rest(struct compute *compute, bool lacks_controller)
+static void rest(struct compute *compute, enum compute_contact contact)
 {
     struct agent *agent = compute->backend->agent;
     struct compute_own *own = &compute->own;
     own->program = NULL;
-    if (lacks_controller || own->lacks_controller) {
+    if (contact == COMPUTE_UNANSWERED || own->contact == COMPUTE_UNANSWERED) {
         struct judgement judgement = {.table = &compute_conditions};
-        compute_judge_member(lacks_controller, &judgement);
+        compute_judge_member(contact == COMPUTE_UNANSWERED && !own->in_maintenance, &judgement);
         conditions_publish(agent, COMPUTE_TOP, &judgement);
     }
-    own->lacks_controller = lacks_controller;
+    own->contact = contact;
     if (own->in_maintenance || replica_in_group(agent))
         uv_timer_start(&own->due, on_due, own->in_maintenance ? DRAIN_AGAIN_MS : PING_AGAIN_MS, 0);
 }
 
 static void on_pinged(void *arg, const struct program_result *result)
 {
-    rest(arg, !result->fault && !strstr(result->output.text, " is UP"));
+    if (result->fault)
+        rest(arg, COMPUTE_UNASKED);
+    else
+        rest(arg, strstr(result->output.text, " is UP") ? COMPUTE_ANSWERED : COMPUTE_UNANSWERED);
 }
 
 /*
@@ -138,12 +141,13 @@ static void report(const struct compute *compute, const char *jobs, const char *
     readiness_set_remaining(compute->backend->agent, "doubt", doubt);
 }
 
-static void report_unknown(const struct compute *compute, const struct program_result *result)
+static void rest_unanswered(struct compute *compute, const struct program_result *result)
 {
     report(compute, NULL,
            result->fault == PROGRAM_NO_FILE
                ? "an unknown number of jobs of Slurm: install " NORIA_PACKAGE_SCONTROL
                : "an unknown number of jobs of Slurm, whose controller does not answer");
+    rest(compute, COMPUTE_UNANSWERED);
 }
 
 static void on_jobs(void *arg, const struct program_result *result)
@@ -152,18 +156,19 @@ static void on_jobs(void *arg, const struct program_result *result)
     const char *ids = result->output.text;
     char text[96];
     size_t count = 0;
+    if (!command_succeeded(result)) {
+        rest_unanswered(compute, result);
+        return;
+    }
     for (const char *at = ids; (at = strchr(at, '\n')); at++)
         count++;
     if (count == 1)
         snprintf(text, sizeof(text), "job %.*s of Slurm", (int)strcspn(ids, "\n"), ids);
     else
         snprintf(text, sizeof(text), "%zu jobs of Slurm", count);
-    if (command_succeeded(result))
-        report(compute, count ? text : NULL,
-               compute->own.takes_jobs ? "a node of Slurm that is not drained yet" : NULL);
-    else
-        report_unknown(compute, result);
-    rest(compute, false);
+    report(compute, count ? text : NULL,
+           compute->own.takes_jobs ? "a node of Slurm that is not drained yet" : NULL);
+    rest(compute, COMPUTE_ANSWERED);
 }
 
 /*
@@ -186,13 +191,12 @@ static void on_nodes(void *arg, const struct program_result *result)
     if (names.length) {
         ask(compute, (char *[]){"squeue", "--noheader", "--all", "--format=%A", names.data, NULL},
             on_jobs);
-        return;
-    }
-    if (strstr(result->output.text, " not found"))
+    } else if (strstr(result->output.text, " not found")) {
         report(compute, NULL, NULL);
-    else
-        report_unknown(compute, result);
-    rest(compute, false);
+        rest(compute, COMPUTE_ANSWERED);
+    } else {
+        rest_unanswered(compute, result);
+    }
 }
 
 /* @param is_first A maintenance has just begun or ended, so the last report is void. */
@@ -206,7 +210,7 @@ static void look(struct compute *compute, bool is_first)
     else if (is_first)
         report(compute, NULL, "an unknown number of jobs of Slurm");
     if (!nodes)
-        rest(compute, false);
+        rest(compute, COMPUTE_UNASKED);
     else if (drains)
         ask(compute, (char *[]){"scontrol", "--all", "show", "node", nodes, NULL}, on_nodes);
     else
