@@ -508,11 +508,14 @@ static enum clients judge_clients(const struct look *look)
 static void add_engines_work(struct look *look)
 {
     const struct labels work = look->own->remaining;
-    for (size_t i = 0; look->own->duty == DUTY_MAINTENANCE && i < work.count; i++)
+    for (size_t i = 0; look->own->duty == DUTY_MAINTENANCE && i < work.count; i++) {
+        const char *engine = work.list[i].name;
+        if (look->facts->forced && !strcmp(engine, READINESS_DOUBT))
+            continue;
         await_work(look,
-                   strcmp(work.list[i].name, READINESS_REAL_SERVERS) ? &look->busy
-                                                                     : &look->progress->drains,
+                   strcmp(engine, READINESS_REAL_SERVERS) ? &look->busy : &look->progress->drains,
                    work.list[i].text);
+    }
     if (look->facts->returns && !look->facts->forced && look->facts->obstacle)
         await_work(look, &look->busy, look->facts->obstacle);
 }

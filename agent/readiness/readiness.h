@@ -195,6 +195,9 @@ bool readiness_may_serve(uint64_t ordered, const struct lyd_node *entry);
 /** The engine for readiness_set_remaining() whose work is the connections of clients. */
 #define READINESS_REAL_SERVERS "real-servers"
 
+/** The engine for readiness_set_remaining() whose work may not exist. A forced move ignores it. */
+#define READINESS_DOUBT "doubt"
+
 /**
  * Record what an engine still runs on this member. A maintenance is done only when nothing
  * remains. Services that the node serves are listed without this call.

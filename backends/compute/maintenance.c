@@ -138,7 +138,7 @@ static void on_pinged(void *arg, const struct program_result *result)
 static void report(const struct compute *compute, const char *jobs, const char *doubt)
 {
     readiness_set_remaining(compute->backend->agent, "compute", jobs);
-    readiness_set_remaining(compute->backend->agent, "doubt", doubt);
+    readiness_set_remaining(compute->backend->agent, READINESS_DOUBT, doubt);
 }
 
 static void rest_unanswered(struct compute *compute, const struct program_result *result)

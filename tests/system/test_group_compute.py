@@ -100,6 +100,7 @@ def test_the_controller_says_when_a_member_is_drained(tmp_path):
             head.do("group", "maintenance")
             head.do("group", "take-back")
             await_remaining(worker, "whose controller does not answer")
+            worker.do("group", "maintenance", "--force")
             head.stop()
             pool.head.run("slurmctld")
             await_remaining(worker, "not drained yet")
