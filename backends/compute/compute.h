@@ -102,7 +102,12 @@ struct compute_own {
     uv_timer_t due;          /**< Begins the next round of questions to slurmctld. */
     struct program *program; /**< The running question, or NULL. */
     /** Whether a controller has answered in the last round. */
-    enum compute_contact { COMPUTE_UNASKED, COMPUTE_ANSWERED, COMPUTE_UNANSWERED } contact;
+    enum compute_contact {
+        COMPUTE_UNASKED,
+        COMPUTE_ANSWERED,
+        COMPUTE_UNANSWERED,
+        COMPUTE_NO_TOOL
+    } contact;
     bool in_maintenance; /**< The member's duty when the round began. */
     bool takes_jobs;     /**< The controller's agent has not drained the node yet. */
 };

@@ -293,7 +293,8 @@ static bool has(void *arg, const char *address)
     return compute_node_at(compute->last, address);
 }
 
-/* Without a controller, a node stays as busy as it was. A node that is not drained may get a job.
+/*
+ * Without a controller, a node stays as busy as it was. A node that is not drained may get a job.
  */
 static bool is_busy(void *arg, const char *address)
 {

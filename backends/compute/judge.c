@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "distribution.h"
 
 /*
  * Alarm delays, in seconds. A healthy pool can appear faulty for this long, so the alarm is raised
@@ -48,6 +49,7 @@ enum kind {
     KIND_DRIFT,
     KIND_CHANGE_WAITS,
     KIND_UNREACHABLE,
+    KIND_NO_TOOLS,
     KIND_NONE
 };
 
@@ -96,6 +98,8 @@ static const struct condition_kind kinds[] = {
     [KIND_UNREACHABLE] = {"compute-controller-unreachable", "unknown", .severity = ALARM_CRITICAL,
                           .delay = RESTART_S, .wait = WAIT_HIDDEN, .topic = TOPIC_MEMBER,
                           .watch = WATCHED_NEVER},
+    [KIND_NO_TOOLS] = {"compute-tools-missing", "unknown", .severity = ALARM_WARNING,
+                       .topic = TOPIC_MEMBER, .watch = WATCHED_NEVER},
 };
 
 const struct condition_table compute_conditions = CONDITION_TABLE(kinds);
@@ -398,12 +402,16 @@ void compute_judge_drift(const char *difference, bool unreadable, struct judgeme
             unreadable ? ALARM_MAJOR : ALARM_WARNING;
 }
 
-void compute_judge_member(bool lacks_controller, struct judgement *judgement)
+void compute_judge_member(bool lacks_controller, bool lacks_tools, struct judgement *judgement)
 {
     judgement->topic = TOPIC_MEMBER;
     if (lacks_controller)
         judgement_add(judgement, KIND_UNREACHABLE, COMPUTE_TOP,
                       "No controller of the pool answers this compute node.");
+    if (lacks_tools)
+        judgement_add(judgement, KIND_NO_TOOLS, COMPUTE_TOP,
+                      "A maintenance cannot see the jobs of this compute node: "
+                      "install " NORIA_PACKAGE_SCONTROL ".");
 }
 
 void compute_judge_kept(const char *kept, struct judgement *judgement)

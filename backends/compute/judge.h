@@ -48,7 +48,7 @@ void compute_judge_drift(const char *difference, bool unreadable, struct judgeme
  * Add the conditions of a member that is a compute node, but no controller. This also sets
  * judgement->topic.
  */
-void compute_judge_member(bool lacks_controller, struct judgement *judgement);
+void compute_judge_member(bool lacks_controller, bool lacks_tools, struct judgement *judgement);
 
 /**
  * Add a condition if slurm.conf still has things that are not configured, because jobs need them.

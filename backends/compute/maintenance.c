@@ -34,33 +34,68 @@
 
 /* Finding this machine's nodes. */
 
-static bool group_has_pool(const struct agent *agent)
+/* Return the group's pool, also on a member that is no controller. Return NULL without one. */
+static const struct lyd_node *find_pool(const struct agent *agent)
 {
-    return agent->configured &&
-           leaf_value(compute_top(agent->schema, agent->configured), "cluster-name");
+    const struct lyd_node *top =
+        agent->configured ? compute_top(agent->schema, agent->configured) : NULL;
+    return leaf_value(top, "cluster-name") ? top : NULL;
 }
 
+/* Return this machine's slurm.conf, or NULL. A fetched file vanishes when slurmd stops. */
 static const char *find_file(const struct compute *compute)
 {
-    if (compute->file)
-        return compute->file;
-    return path_answers(FETCHED_FILE) && !access(FETCHED_FILE, F_OK) ? FETCHED_FILE
-                                                                     : CONF_STANDARD_FILE;
+    const char *const files[] = {
+        FETCHED_FILE, leaf_value(find_pool(compute->backend->agent), "configuration-file"),
+        CONF_STANDARD_FILE};
+    for (size_t i = 0; !compute->file && i < COUNT(files); i++)
+        if (files[i] && path_answers(files[i]) && !access(files[i], F_OK))
+            return files[i];
+    return compute->file;
 }
 
-/* Add the nodes of one NodeName line that have this machine's name, or one of its addresses. */
-static void add_own_nodes(const struct conf_pool *pool, const struct conf_entry *line,
-                          const char *host, const json_t *addresses, struct text *own)
+/* The state of a search for this machine's nodes. */
+struct search {
+    char host[UV_MAXHOSTNAMESIZE];
+    json_t *addresses;
+    struct text own; /* The nodes that were found, as a host list. */
+};
+
+/* Add those of some nodes that have this machine's name or address. The texts are host lists. */
+static void add_own_nodes(struct search *search, const char *name, const char *host,
+                          const char *address)
 {
     CLEANUP(host_names_free) struct host_names names = {0};
     CLEANUP(host_names_free) struct host_names hosts = {0};
-    host_list_expand(line->head->value, NULL, &names, NULL);
-    host_list_expand(conf_value(line, "NodeHostname", line->head->value), NULL, &hosts, NULL);
-    for (size_t i = 0; i < names.count && i < hosts.count; i++) {
-        const struct conf_node *node = conf_node_find(pool, names.names[i]);
-        if (node &&
-            (sharing_same_node(hosts.names[i], host) || json_object_get(addresses, node->address)))
-            text_printf(own, "%s%s", own->length ? "," : "", node->name);
+    CLEANUP(host_names_free) struct host_names addresses = {0};
+    host_list_expand(name, NULL, &names, NULL);
+    host_list_expand(host, NULL, &hosts, NULL);
+    host_list_expand(address ? address : host, NULL, &addresses, NULL);
+    for (size_t i = 0; i < names.count && i < hosts.count && i < addresses.count; i++)
+        if (sharing_same_node(hosts.names[i], search->host) ||
+            json_object_get(search->addresses, addresses.names[i]))
+            text_printf(&search->own, "%s%s", search->own.length ? "," : "", names.names[i]);
+}
+
+static void search_file(struct search *search, const char *file)
+{
+    AUTO_FREE char *text = NULL;
+    CLEANUP(conf_pool_free) struct conf_pool pool = {0};
+    if (conf_text_read(file, &text, NULL) == DONE && text)
+        conf_pool_load(file, text, &pool, NULL);
+    for (size_t i = 0; i < pool.node_lines.count; i++) {
+        const struct conf_entry *line = &pool.node_lines.entries[i];
+        add_own_nodes(search, line->head->value,
+                      conf_value(line, "NodeHostname", line->head->value),
+                      conf_value(line, "NodeAddr", NULL));
+    }
+}
+
+static void search_configuration(struct search *search, const struct agent *agent)
+{
+    EACH_ENTRY(agent->schema, agent->configured, COMPUTE_TOP "/node", entry) {
+        const char *name = leaf_value(entry->node, "name");
+        add_own_nodes(search, name, name, leaf_value(entry->node, "address"));
     }
 }
 
@@ -72,31 +107,42 @@ static char *find_own_nodes(const struct compute *compute)
 {
     const struct agent *agent = compute->backend->agent;
     const char *file = find_file(compute);
-    char host[UV_MAXHOSTNAMESIZE] = "";
-    AUTO_FREE char *text = NULL;
-    CLEANUP(conf_pool_free) struct conf_pool pool = {0};
-    CLEANUP(text_free) struct text own = {0};
-    if (conf_text_read(file, &text, NULL) != DONE || !text)
+    if (!file && !find_pool(agent))
         return NULL;
     json_auto_t *addresses = agent->running ? group_fixed_addresses(agent->running) : NULL;
-    gethostname(host, sizeof(host) - 1);
-    conf_pool_load(file, text, &pool, NULL);
-    for (size_t i = 0; i < pool.node_lines.count; i++)
-        add_own_nodes(&pool, &pool.node_lines.entries[i], host, addresses, &own);
-    if (!(own.length && group_has_pool(agent)) && !compute_has_slurmd(file))
+    struct search search = {.addresses = addresses};
+    gethostname(search.host, sizeof(search.host) - 1);
+    if (file)
+        search_file(&search, file);
+    else
+        search_configuration(&search, agent);
+    AUTO_FREE char *own = search.own.data;
+    if (!(own && find_pool(agent)) && !(file && compute_has_slurmd(file)))
         return NULL;
     /* The file lacks a dynamic node, whose name is that of its host. */
-    return own.length ? text_take(&own) : xformat("%.*s", (int)strcspn(host, "."), host);
+    return own ? TAKE(own) : xformat("%.*s", (int)strcspn(search.host, "."), search.host);
 }
 
 /* Asking slurmctld. */
 
 static void on_due(uv_timer_t *timer);
 
+/* Return the address of the group's first controller, or "". */
+static const char *find_controller(const struct agent *agent)
+{
+    const struct lyd_node *first = child_node(find_pool(agent), "controller");
+    return leaf_value_or(first, "address", leaf_value_or(first, "name", ""));
+}
+
+/* Run one of Slurm's tools. Without a slurm.conf, the tool fetches the controller's. */
 static void ask(struct compute *compute, char *const *arguments,
                 void (*done)(void *arg, const struct program_result *result))
 {
-    const struct program_variable variables[] = {{"SLURM_CONF", find_file(compute)}, {0}};
+    const char *file = find_file(compute);
+    const struct program_variable variables[] = {
+        {file ? "SLURM_CONF" : "SLURM_CONF_SERVER",
+         file ? file : find_controller(compute->backend->agent)},
+        {0}};
     const struct program_options options = {.arguments = arguments,
                                             .variables = variables,
                                             .output_max = OUTPUT_MAX,
@@ -113,9 +159,10 @@ static void rest(struct compute *compute, enum compute_contact contact)
     struct agent *agent = compute->backend->agent;
     struct compute_own *own = &compute->own;
     own->program = NULL;
-    if (contact == COMPUTE_UNANSWERED || own->contact == COMPUTE_UNANSWERED) {
+    if (contact >= COMPUTE_UNANSWERED || own->contact >= COMPUTE_UNANSWERED) {
         struct judgement judgement = {.table = &compute_conditions};
-        compute_judge_member(contact == COMPUTE_UNANSWERED && !own->in_maintenance, &judgement);
+        compute_judge_member(contact == COMPUTE_UNANSWERED && !own->in_maintenance,
+                             contact == COMPUTE_NO_TOOL, &judgement);
         conditions_publish(agent, COMPUTE_TOP, &judgement);
     }
     own->contact = contact;
@@ -126,7 +173,7 @@ static void rest(struct compute *compute, enum compute_contact contact)
 static void on_pinged(void *arg, const struct program_result *result)
 {
     if (result->fault)
-        rest(arg, COMPUTE_UNASKED);
+        rest(arg, result->fault == PROGRAM_NO_FILE ? COMPUTE_NO_TOOL : COMPUTE_UNASKED);
     else
         rest(arg, strstr(result->output.text, " is UP") ? COMPUTE_ANSWERED : COMPUTE_UNANSWERED);
 }
@@ -147,7 +194,7 @@ static void rest_unanswered(struct compute *compute, const struct program_result
            result->fault == PROGRAM_NO_FILE
                ? "an unknown number of jobs of Slurm: install " NORIA_PACKAGE_SCONTROL
                : "an unknown number of jobs of Slurm, whose controller does not answer");
-    rest(compute, COMPUTE_UNANSWERED);
+    rest(compute, result->fault == PROGRAM_NO_FILE ? COMPUTE_NO_TOOL : COMPUTE_UNANSWERED);
 }
 
 static void on_jobs(void *arg, const struct program_result *result)
@@ -187,7 +234,7 @@ static void on_nodes(void *arg, const struct program_result *result)
     }
     compute_state_unref(state);
     /* Nobody drains the node of a pool that is not the group's. */
-    compute->own.takes_jobs = takes_jobs && group_has_pool(compute->backend->agent);
+    compute->own.takes_jobs = takes_jobs && find_pool(compute->backend->agent);
     if (names.length) {
         ask(compute, (char *[]){"squeue", "--noheader", "--all", "--format=%A", names.data, NULL},
             on_jobs);
@@ -203,7 +250,7 @@ static void on_nodes(void *arg, const struct program_result *result)
 static void look(struct compute *compute, bool is_first)
 {
     const bool drains = compute->own.in_maintenance;
-    const bool pings = !compute->file && group_has_pool(compute->backend->agent);
+    const bool pings = !compute->file && find_pool(compute->backend->agent) && find_file(compute);
     AUTO_FREE char *nodes = drains || pings ? find_own_nodes(compute) : NULL;
     if (!nodes || !drains)
         report(compute, NULL, NULL);

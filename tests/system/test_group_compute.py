@@ -61,6 +61,10 @@ def test_a_member_of_a_group_in_maintenance_gets_no_job(tmp_path):
             wait_for(lambda: pool.job_state(job) == "RUNNING n1", "the job to run")
 
 
+HIDE_TOOLS = ("mkdir /run/upper /run/work && mount -t overlay bin /usr/bin "
+              "-o lowerdir=/usr/bin,upperdir=/run/upper,workdir=/run/work && rm /usr/bin/scontrol")
+
+
 def await_remaining(member, text):
     def is_named():
         waited = member.noria("group", "maintenance", "--timeout", "1")
@@ -88,10 +92,20 @@ def test_the_controller_says_when_a_member_is_drained(tmp_path):
             worker.stop()
             worker.start()
             await_remaining(worker, f"job {job} of Slurm")
+            # systemd removes the fetched slurm.conf of a stopped slurmd.
+            worker.node.run("mv", "/run/slurm", "/run/slurm.away")
+            worker.do("group", "take-back")
+            await_remaining(worker, f"job {job} of Slurm")
+            worker.node.run("mv", "/run/slurm.away", "/run/slurm")
             pool.head.run("scancel", job)
             worker.do("group", "maintenance")
             worker.do("group", "take-back")
             wait_for(pool.idle, "the node to be resumed")
+
+            worker.node.run("sh", "-c", HIDE_TOOLS)
+            wait_for(lambda: "install slurm-client" in worker.noria(COLUMNS="400").out,
+                     "the warning", pause=0.5)
+            worker.node.run("umount", "-l", "/usr/bin")
 
             pool.head.signal(signal.SIGTERM, "slurmctld")
             wait_for(lambda: "No controller of the pool answers" in worker.noria().out,
