@@ -49,24 +49,31 @@ static bool needs_network(const char *type, const char *options)
     return string_index(type, types, COUNT(types)) >= 0 || strstr(options, "_netdev");
 }
 
-static enum stage own_stage(const struct place *place)
+/* Return whether the boot would stop at a line of /etc/fstab if the unit of `point` failed. */
+static bool stops_boot(const struct mntent *line, const char *point)
 {
-    if (place->group.shared || place->stacked)
-        return STAGE_AGENT;
-    return needs_network(storage_type_name(place->volume.type), place->volume.options)
-               ? STAGE_NETWORK
-               : STAGE_LOCAL;
+    return !hasmntopt(line, "nofail") && !hasmntopt(line, "noauto") &&
+           (nesting_is_below(line->mnt_dir, point) || nesting_is_below(line->mnt_fsname, point) ||
+            !strcmp(line->mnt_fsname, point));
 }
 
-static bool is_below_network(const char *point, FILE *system)
+static enum stage own_stage(const struct place *place, FILE *system)
 {
+    const char *point = place->volume.mount_point;
+    bool network = needs_network(storage_type_name(place->volume.type), place->volume.options);
     struct mntent line;
     char buffer[4096];
-    rewind(system);
-    while (getmntent_r(system, &line, buffer, sizeof(buffer)))
-        if (nesting_is_below(point, line.mnt_dir) && needs_network(line.mnt_type, line.mnt_opts))
-            return true;
-    return false;
+    if (place->group.shared || place->stacked)
+        return STAGE_AGENT;
+    if (system)
+        rewind(system);
+    while (system && getmntent_r(system, &line, buffer, sizeof(buffer))) {
+        if (stops_boot(&line, point))
+            return STAGE_AGENT;
+        network |=
+            nesting_is_below(point, line.mnt_dir) && needs_network(line.mnt_type, line.mnt_opts);
+    }
+    return network ? STAGE_NETWORK : STAGE_LOCAL;
 }
 
 /*
@@ -85,12 +92,10 @@ static bool agent_needs(const char *point)
 static enum stage find_stage(const struct places *places, const struct place *place, FILE *system)
 {
     const char *point = place->volume.mount_point;
-    enum stage stage = own_stage(place);
+    enum stage stage = own_stage(place, system);
     for (const struct place *outer = places->list; outer < place; outer++)
-        if (nesting_is_below(point, outer->volume.mount_point) && own_stage(outer) > stage)
-            stage = own_stage(outer);
-    if (stage == STAGE_LOCAL && system && is_below_network(point, system))
-        stage = STAGE_NETWORK;
+        if (nesting_is_below(point, outer->volume.mount_point) && own_stage(outer, system) > stage)
+            stage = own_stage(outer, system);
     return agent_needs(point) ? STAGE_AGENT : stage;
 }
 

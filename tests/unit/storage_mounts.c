@@ -52,11 +52,14 @@ static void a_volume_is_never_mounted_before_an_outer_one(void **state)
 static void the_mount_point_decides_about_the_unit(void **state)
 {
     static const char *const rows[][2] = {
-        {"/", NULL},        {"/var", NULL},      {"/var/lib", NULL},
-        {"/var/tmp", NULL}, {"/tmp", NULL},      {"/var/www", LOCAL},
-        {"/home/a", LOCAL}, {"/net/a", NETWORK}, {"/san/a", NETWORK}};
+        {"/", NULL},         {"/var", NULL},      {"/var/lib", NULL}, {"/var/tmp", NULL},
+        {"/tmp", NULL},      {"/var/www", LOCAL}, {"/home/a", LOCAL}, {"/net/a", NETWORK},
+        {"/san/a", NETWORK}, {"/srv/a", NULL},    {"/srv/b", NULL},   {"/srv/c", LOCAL},
+        {"/srv/d", NULL}};
     char system[] = "/dev/sda2 /home ext4 defaults\nserver:/ /net nfs4 defaults\n"
-                    "/dev/sdb /san xfs noatime,_netdev\n";
+                    "/dev/sdb /san xfs noatime,_netdev\n/srv/a /export/a none bind\n"
+                    "tmpfs /srv/b/cache tmpfs defaults\n/srv/c/x /export/c none bind,nofail\n"
+                    "/srv/d/x /export/d none bind\n";
     AUTO_FCLOSE FILE *file = fmemopen(system, strlen(system), "r");
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct place place = {.volume = {.type = STORAGE_EXT4}};
