@@ -158,8 +158,9 @@ static enum outcome refuse_partial(const struct storage_case *of, struct error *
     return refuse_at(err, of, NULL,
                      "%s lacks a disk, so LVM does not change it. Bring the disk back. If it is "
                      "lost, unmount the volumes that lay on it, even in part, and delete them by "
-                     "'vgreduce --removemissing --force %s'. Then call the action create.",
-                     of->after->name, of->after->name);
+                     "'vgreduce --removemissing --force %s%s'. Then call the action create.",
+                     of->after->name, of->after->shared ? "--config global/use_lvmlockd=1 " : "",
+                     of->after->name);
 }
 
 static enum outcome check_new_disk(const struct storage_case *of, const struct storage_disk *disk,
