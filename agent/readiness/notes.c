@@ -1,6 +1,6 @@
 #include "agent/readiness/notes.h"
 
-#include <string.h>
+#include <strings.h>
 
 #include "agent/readiness/internal.h"
 
@@ -17,7 +17,7 @@ unsigned readiness_member_note(const struct agent *agent, const char *member,
 {
     for (size_t i = 1; agent->services && i < agent->services->reports.count; i++) {
         const struct reporter *reporter = &agent->services->reports.members[i];
-        if (!strcmp(reporter->name, member))
+        if (!strcasecmp(reporter->name, member))
             return report_service(reporter->report, kind, name)->note;
     }
     return 0;
