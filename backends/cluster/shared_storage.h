@@ -13,9 +13,6 @@
 /** The lock manager's resource, on which all other storage resources depend. */
 #define CLUSTER_STORAGE_DLM "storage-dlm"
 
-/** The last option of a shared GFS2. Its superblock may say lock_nolock, which destroys files. */
-#define CLUSTER_STORAGE_LOCKS "lockproto=lock_dlm"
-
 /**
  * The changes that a commit makes to the cluster, including those derived from the storage
  * configuration. Zero-initialise it.

@@ -7,4 +7,7 @@
 #define CLUSTER_TOP "/noria-cluster:cluster"
 #define CLUSTER_STORAGE "/noria-storage:storage"
 
+/** The last option of a shared GFS2. Its superblock may say lock_nolock, which destroys files. */
+#define CLUSTER_STORAGE_LOCKS "lockproto=lock_dlm"
+
 #endif

@@ -6,13 +6,13 @@
 
 #include <string.h>
 
+#include "backends/cluster/model/paths.h"
 #include "backends/cluster/pacemaker/cib.h"
 #include "backends/cluster/pacemaker/cib_match.h"
 #include "backends/cluster/pacemaker/cib_node_order.h"
 #include "backends/cluster/pacemaker/cib_pairs.h"
 #include "backends/cluster/pacemaker/cib_stop.h"
 #include "backends/cluster/pacemaker/cib_value.h"
-#include "backends/cluster/shared_storage.h"
 #include "base/string_match.h"
 
 static void merge_element(struct cib_merge *merge, xmlNode *live, const xmlNode *before,
