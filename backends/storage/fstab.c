@@ -82,7 +82,7 @@ static enum stage own_stage(const struct place *place, FILE *system)
  */
 static bool agent_needs(const char *point)
 {
-    static const char *const folders[] = {"/tmp", "/var/tmp", "/var/lib/noria"};
+    static const char *const folders[] = {"/tmp", "/var/tmp", NORIA_STATE_DIR};
     for (size_t i = 0; i < COUNT(folders); i++)
         if (!strcmp(folders[i], point) || nesting_is_below(folders[i], point))
             return true;
