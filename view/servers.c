@@ -78,6 +78,28 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
     return count;
 }
 
+/* Return the error of a server's first failed check, or "". */
+static const char *find_error(const struct lyd_node *server)
+{
+    DATA_FOR(server, HEALTH "check", check)
+        if (data_is(check, "state", "down") && data_find(check, "last-error"))
+            return data_text(check, "last-error");
+    return "";
+}
+
+char *view_describe_sorry(const struct lyd_node *sorry)
+{
+    const char *state = data_is(sorry, "order", "drain")         ? " drains"
+                        : data_find(sorry, "order")              ? " is drained"
+                        : data_is(sorry, HEALTH "state", "down") ? " is down"
+                        : data_is(sorry, HEALTH "state", "up")   ? " is up"
+                                                                 : "";
+    const char *error = find_error(sorry);
+    const bool serves = data_is(sorry, "in-use", "true");
+    return xformat("%s%s%s%s%s", state, *state && serves ? ", and" : "",
+                   serves ? " serves in their place" : "", *error ? ": " : "", error);
+}
+
 /*
  * Write the WHY cell of a real server. It shows the reason that an operator gave for an order such
  * as a drain, or else the error of a failed health check.
@@ -85,10 +107,7 @@ size_t view_faulty_servers(const struct view_status *node_status, char **names, 
 static void write_why(FILE *out, const struct view_row *row)
 {
     const char *why = data_text(row->object, "order/reason");
-    DATA_FOR(row->object, HEALTH "check", check)
-        if (!*why && data_is(check, "state", "down"))
-            why = data_text(check, "last-error");
-    fputs(why, out);
+    fputs(*why ? why : find_error(row->object), out);
 }
 
 static const struct view_column real_columns[] = {

@@ -174,6 +174,12 @@ extern const struct view_section view_servers, view_group;
 /** The table of the real servers of virtual servers. */
 extern const struct view_table view_real_servers;
 
+/**
+ * Return what follows a sorry server's address in a sentence, such as " is up". The text is empty
+ * for an idle sorry server without checks. The caller frees it.
+ */
+char *view_describe_sorry(const struct lyd_node *sorry);
+
 /** The prefix of a virtual server's path in the form of view_path(), up to the server's name. */
 #define SERVERS_PATH "virtual-servers" VIEW_STEP "virtual-server" VIEW_STEP
 

@@ -28,9 +28,23 @@ static void begin_fault(struct page_writer *page, size_t count, const char *clas
              class);
 }
 
+/* Return whether a sorry server belongs in the list of faults. */
+static bool is_notable(const struct lyd_node *sorry)
+{
+    return data_is(sorry, "in-use", "true") || data_find(sorry, "order") ||
+           data_is(sorry, "health/status/state", "down");
+}
+
+/* Write a sorry server's state, and close its list item. */
+static void put_sorry(struct page_writer *page, const struct lyd_node *sorry)
+{
+    AUTO_FREE char *state = view_describe_sorry(sorry);
+    html_put(&page->body, "sorry server <b>%s</b>%s</li>", format_endpoint(sorry).text, state);
+}
+
 /*
  * List the real servers that have a problem of their own or an operator's override (such as a
- * drain), and the sorry servers in use.
+ * drain), and the sorry servers that are in use, down or drained.
  */
 static void put_faults(struct page_writer *page, const struct view_row *server,
                        const struct view_rows *reals)
@@ -51,10 +65,9 @@ static void put_faults(struct page_writer *page, const struct view_row *server,
         html_put(&page->body, "<li class=\"real\">and %s more</li>",
                  show("%zu", count - REASONS_MOST).text);
     DATA_FOR(server->object, "sorry-server", sorry)
-        if (data_is(sorry, "in-use", "true")) {
+        if (is_notable(sorry)) {
             begin_fault(page, count++, "sorry");
-            html_put(&page->body, "sorry server <b>%s</b> serves in their place</li>",
-                     format_endpoint(sorry).text);
+            put_sorry(page, sorry);
         }
     if (count)
         text_add_string(&page->body, "</ul>");
@@ -84,9 +97,10 @@ static void put_real(struct page_writer *page, const struct view_row *real)
  * Write a virtual server's real servers as a collapsible list. Its id lets the page's script
  * remember whether the reader has expanded it.
  */
-static void put_reals(struct page_writer *page, const char *name, const struct view_rows *reals,
-                      struct listing listing)
+static void put_reals(struct page_writer *page, const struct lyd_node *server,
+                      const struct view_rows *reals, struct listing listing)
 {
+    const char *name = data_text(server, "name");
     const size_t count = reals->count < listing.most ? reals->count : listing.most;
     if (!count)
         return;
@@ -95,6 +109,11 @@ static void put_reals(struct page_writer *page, const char *name, const struct v
              reals->count == 1 ? "" : "s");
     for (size_t i = 0; i < count; i++)
         put_real(page, &reals->list[i]);
+    DATA_FOR(server, "sorry-server", sorry)
+        if (data_is(sorry, "health/status/state", "up") && !is_notable(sorry)) {
+            text_add_string(&page->body, "<li>");
+            put_sorry(page, sorry);
+        }
     text_add_string(&page->body, "</ul>");
     if (count < reals->count)
         html_put(&page->body, "<p class=\"more\">and %s more: <code>noria servers %s</code></p>",
@@ -148,7 +167,7 @@ static void put_server(struct page_writer *page, const struct view_row *row, str
     html_put(&page->body, "</tr><tr class=\"reals %s\"><td colspan=\"%s\">",
              page_class(row->standing.tone), page->graphs ? "7" : "6");
     put_faults(page, row, &reals);
-    put_reals(page, name, &reals, listing);
+    put_reals(page, server, &reals, listing);
     text_add_string(&page->body, "</td></tr>");
     free(reals.list);
 }

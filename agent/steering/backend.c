@@ -71,6 +71,26 @@ static void add_order(struct steering *steering, const struct steering_key *key,
     add_drain_state(node, server);
 }
 
+/* @param key The key of an order. `server` is the copy of the entry's node that gets the state. */
+static enum outcome add_sorry_order(struct agent *agent, const struct entry *entry,
+                                    struct steering_key key, struct lyd_node *server,
+                                    struct error *err)
+{
+    struct steering_server known;
+    key.sorry = true;
+    const struct lyd_node *sorry = steering_configured_in(entry->node, &key);
+    struct lyd_node *copy =
+        steering_sorry_is_checked(entry->node, sorry) ? edit_twin(sorry, server) : NULL;
+    if (!copy)
+        return DONE;
+    steering_read(agent, &key, &known);
+    return known.order.kind &&
+                   lyd_new_path(copy, NULL, "noria-operations:order",
+                                steering_drains(&known.order) ? "drain" : "drained", 0, NULL)
+               ? fail_memory(err)
+               : DONE;
+}
+
 static enum outcome add_server_orders(struct agent *agent, const struct entry *entry,
                                       struct lyd_node *node, struct error *err)
 {
@@ -82,9 +102,11 @@ static enum outcome add_server_orders(struct agent *agent, const struct entry *e
     size_t count;
     steering_orders(agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++) {
-        const struct steering_key key = {name, rows[i].address, rows[i].port};
+        const struct steering_key key = {name, rows[i].address, rows[i].port, false};
         const struct lyd_node *real = steering_configured_in(entry->node, &key);
         struct lyd_node *added, *copy = real ? edit_twin(real, node) : NULL;
+        if (add_sorry_order(agent, entry, key, node, err) != DONE)
+            return FAILED;
         if (copy) {
             if (lyd_new_inner(copy, module, "order", 0, &added))
                 return fail_memory(err);
@@ -115,17 +137,20 @@ static enum outcome steering_operational(struct backend *backend,
     return outcome;
 }
 
-static void judge_reals(struct agent *agent, const char *name, struct judgement *judgement)
+static void judge_reals(struct agent *agent, const struct snapshot *running, const char *name,
+                        struct judgement *judgement)
 {
+    const struct lyd_node *server = lookup_node(agent->schema, running, SERVERS, name);
     AUTO_FREE struct steering_row *rows = NULL;
     size_t count;
     steering_orders(agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++) {
-        const struct steering_key key = {name, rows[i].address, rows[i].port};
+        struct steering_key key = {name, rows[i].address, rows[i].port, false};
         struct steering_order *order = &rows[i].server.order;
         uv_mutex_lock(&agent->steering->lock);
         order->drained = find_progress(agent->steering, &key).drained;
         uv_mutex_unlock(&agent->steering->lock);
+        key.sorry = steering_is_only_sorry(server, &key);
         steering_judge_real(&key, order, judgement);
     }
 }
@@ -166,7 +191,7 @@ static void judge_orders(struct backend *backend, const struct snapshot *running
                 steering_judge_stand_by(entry->node, &order, judgement);
     steering_ordered(agent, STEERING_ORDER_NONE, &names, &count);
     for (size_t i = 0; i < count; i++)
-        judge_reals(agent, names[i], judgement);
+        judge_reals(agent, running, names[i], judgement);
     steering_names_free(names, count);
     if (agent->steering)
         judge_hosts(agent->steering, judgement);

@@ -22,7 +22,23 @@ struct steering_key steering_key_of(const struct lyd_node *real, const char *vir
 {
     return (struct steering_key){.virtual_server = virtual_server,
                                  .address = leaf_value(real, "address"),
-                                 .port = (uint16_t)leaf_number(real, "port")};
+                                 .port = (uint16_t)leaf_number(real, "port"),
+                                 .sorry = !strcmp(real->schema->name, "sorry-server")};
+}
+
+bool steering_sorry_inherits(const struct lyd_node *server, const struct lyd_node *sorry)
+{
+    const char *own = leaf_value(sorry, "health/inherit-checks");
+    return own ? !strcmp(own, "true") : leaf_flag(server, "health/check-sorry-servers");
+}
+
+bool steering_sorry_is_checked(const struct lyd_node *server, const struct lyd_node *sorry)
+{
+    const struct lyd_node *health = child_node(server, "health");
+    const struct lyd_node *own = child_node(sorry, "health");
+    return sorry && health && !leaf_is(health, "enabled", "false") &&
+           !leaf_is(own, "enabled", "false") &&
+           (child_node(own, "check") || steering_sorry_inherits(server, sorry));
 }
 
 const struct lyd_node *steering_configured_in(const struct lyd_node *server,
@@ -30,7 +46,7 @@ const struct lyd_node *steering_configured_in(const struct lyd_node *server,
 {
     char port[sizeof("65535")];
     snprintf(port, sizeof(port), "%u", (unsigned)key->port);
-    return key->address ? child_with_keys(child_node(server, "real-server"),
+    return key->address ? child_with_keys(child_node(server, steering_list_of(key)),
                                           (const char *[]){key->address, port, NULL})
                         : NULL;
 }
@@ -39,6 +55,18 @@ bool steering_is_configured(const struct agent *agent, const struct steering_key
 {
     const struct lyd_node *server = find_virtual(agent, key->virtual_server);
     return server && (!key->address || steering_configured_in(server, key));
+}
+
+bool steering_is_only_sorry(const struct lyd_node *server, const struct steering_key *key)
+{
+    const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
+    return steering_sorry_is_checked(server, steering_configured_in(server, &sorry)) &&
+           !steering_configured_in(server, key);
+}
+
+bool steering_follows_host(const struct agent *agent, const struct steering_key *key)
+{
+    return steering_is_only_sorry(find_virtual(agent, key->virtual_server), key);
 }
 
 const struct snapshot *steering_typed(const struct agent *agent)
@@ -61,7 +89,7 @@ bool steering_is_known(const struct steering *steering, const struct steering_ke
 {
     const struct agent *agent = steering->agent;
     return transactions_unsettled(agent->transactions) || steering_is_configured(agent, key) ||
-           steering_is_typed(agent, key);
+           steering_is_typed(agent, key) || steering_follows_host(agent, key);
 }
 
 bool steering_is_unconfirmed(struct steering *steering)

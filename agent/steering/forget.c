@@ -54,6 +54,8 @@ static void check_record(struct steering *steering, struct steering_record *reco
     bool leaves = record->order && record->order->kind == STEERING_ORDER_LEAVE;
     bool keeps_order = leaves ? goes_on_leaving(steering, record)
                               : configured || steering_is_typed(steering->agent, &key);
+    keeps_order |=
+        record->order && record->order->host && steering_follows_host(steering->agent, &key);
     /* The rollback of a pending commit brings the real server back, which must keep its order. */
     const bool may_return = !keeps_order && !leaves && record->order &&
                             confirmed_is_pending(steering->agent->confirmed);

@@ -1,6 +1,6 @@
 /*
  * Host orders. An operator gives a host order to drain all real servers with the host's address, in
- * all virtual servers.
+ * all virtual servers. Here, a checked sorry server of this node counts as a real server.
  *
  * A host order is copied to each of these real servers, unless the real server already has an order
  * that keeps clients away, such as force-down. The host order also applies to real servers that are
@@ -68,8 +68,7 @@ bool steering_host_in_maintenance(const struct agent *agent, const char *address
  */
 static bool keeps_away(const struct steering_order *order)
 {
-    return order->kind == STEERING_ORDER_DOWN || order->kind == STEERING_ORDER_DRAIN ||
-           order->kind == STEERING_ORDER_LEAVE;
+    return steering_takes_out(order->kind) || order->kind == STEERING_ORDER_LEAVE;
 }
 
 bool hosts_overrule(const struct steering *steering, const char *address,
@@ -150,6 +149,15 @@ static bool each_real(const struct agent *agent, const struct snapshot *running,
                 continue;
             struct steering_key key = steering_key_of(real, leaf_value(entry->node, "name"));
             if (function(arg, &key))
+                return true;
+        }
+    }
+    EACH_ENTRY(agent->schema, agent->running, UNIT, entry) {
+        CHILDREN(entry->node, "sorry-server", sorry) {
+            struct steering_key key = steering_key_of(sorry, leaf_value(entry->node, "name"));
+            key.sorry = false;
+            if (!strcmp(key.address, address) && steering_is_only_sorry(entry->node, &key) &&
+                function(arg, &key))
                 return true;
         }
     }

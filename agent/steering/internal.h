@@ -383,6 +383,15 @@ void steering_maintain_all(struct steering *steering);
  */
 bool steering_is_configured(const struct agent *agent, const struct steering_key *key);
 
+/**
+ * Return whether the key of an order belongs to a checked sorry server of `server`, and to no real
+ * server. Any thread.
+ */
+bool steering_is_only_sorry(const struct lyd_node *server, const struct steering_key *key);
+
+/** Likewise, for this node's virtual server. Such a key has only the order of its host. */
+bool steering_follows_host(const struct agent *agent, const struct steering_key *key);
+
 /** Return the running datastore, which has the real servers of all members. Borrowed. */
 const struct snapshot *steering_typed(const struct agent *agent);
 

@@ -43,8 +43,8 @@ void steering_judge_real(const struct steering_key *key, const struct steering_o
                                                             : DRAINING;
     snprintf(resource, sizeof(resource),
              "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
-             "/real-server[address='%s'][port='%" PRIu16 "']",
-             key->virtual_server, key->address, key->port);
+             "/%s[address='%s'][port='%" PRIu16 "']",
+             key->virtual_server, steering_list_of(key), key->address, key->port);
     judgement_add(judgement, kind, resource, "%s%s by %s%s%s.", phrases[kind],
                   order->host ? " with its host" : "",
                   order->configured || !*order->owner ? "the configuration" : order->owner,

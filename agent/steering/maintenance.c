@@ -81,6 +81,12 @@ static void check_servers(struct steering *steering, const struct entry *before,
             steering_order_in(before ? steering_configured_in(before->node, &key) : NULL);
         bring_about(steering, &key, &wanted, !same_order(&was, &wanted));
     }
+    CHILDREN(after->node, "sorry-server", sorry) {
+        struct steering_key key = steering_key_of(sorry, name);
+        key.sorry = false;
+        if (!elsewhere && steering_is_only_sorry(after->node, &key))
+            bring_about(steering, &key, &(struct steering_order){0}, false);
+    }
 }
 
 void steering_maintain(struct steering *steering, const struct change_set *changes, bool elsewhere)

@@ -6,6 +6,16 @@
 
 #include "agent/steering/internal.h"
 
+/* Call it with steering->lock held. */
+static void add_sorry_order(const struct steering *steering, struct steering_key key,
+                            struct steering_server *server)
+{
+    key.sorry = false;
+    const struct steering_record *record = steering_table_find(&steering->table, &key);
+    if (record && record->order && steering_takes_out(record->order->kind))
+        server->order = *record->order;
+}
+
 void steering_read(struct agent *agent, const struct steering_key *key,
                    struct steering_server *server)
 {
@@ -15,6 +25,8 @@ void steering_read(struct agent *agent, const struct steering_key *key,
         return;
     uv_mutex_lock(&steering->lock);
     steering_record_read(steering_table_find(&steering->table, key), server);
+    if (key->sorry)
+        add_sorry_order(steering, *key, server);
     uv_mutex_unlock(&steering->lock);
 }
 

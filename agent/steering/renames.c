@@ -28,10 +28,10 @@ static void each_order(struct steering *steering, const char *name, const struct
         next = record->next_of_service; /* `function` may free `record`. */
         if (!record->order)
             continue;
-        steering_target_of_key(&(struct steering_key){rename->from, record->address, record->port},
-                               from);
-        steering_target_of_key(&(struct steering_key){rename->to, record->address, record->port},
-                               to);
+        steering_target_of_key(
+            &(struct steering_key){rename->from, record->address, record->port, false}, from);
+        steering_target_of_key(
+            &(struct steering_key){rename->to, record->address, record->port, false}, to);
         function(steering, from, to);
     }
 }

@@ -47,14 +47,19 @@ struct steering;
 #define STEERING_WEIGHT_CONFIGURED (-1)
 
 /**
- * Identifies a real server by its YANG list keys. Without an address, it identifies the virtual
- * server.
+ * Identifies a real server or a sorry server by its YANG list keys. Without an address, it
+ * identifies the virtual server.
  */
 struct steering_key {
     const char *virtual_server;
     /** In canonical form, as configured. NULL stands for the virtual server itself. */
     const char *address;
     uint16_t port;
+    /**
+     * A sorry server has its own check result. Its order is kept under the key without this flag,
+     * because IPVS has one destination for a real and a sorry server of equal address and port.
+     */
+    bool sorry;
 };
 
 /** The health of a real server according to its checks. */
@@ -104,6 +109,12 @@ enum steering_order_kind {
      */
     STEERING_ORDER_LEAVE,
 };
+
+/** Return whether an operator's order of this kind keeps new clients off a server. */
+static inline bool steering_takes_out(enum steering_order_kind kind)
+{
+    return kind == STEERING_ORDER_DRAIN || kind == STEERING_ORDER_DOWN;
+}
 
 /**
  * An order on a real server: a temporary override of its configuration and health checks, such as
@@ -178,7 +189,8 @@ void steering_start(struct agent *agent);
 void steering_stop(struct agent *agent);
 
 /**
- * Get a real server's check result and its operator's order, such as a drain. Any thread.
+ * Get a server's check result and its operator's order, such as a drain. A sorry server has only
+ * the orders that keep clients away. Any thread.
  * @param[out] server For an unknown real server, it is set to unchecked, without an order, and with
  *     the configured weight.
  */
@@ -397,11 +409,27 @@ void steering_followed(struct agent *agent, struct steering_follower *follower);
 /** Cancel a subscription made with steering_follow(). Core thread. */
 void steering_unfollow(struct agent *agent, struct steering_follower *follower);
 
-/** Find a real server's node in the node of its virtual server. The result is borrowed, or NULL. */
+/** Return the name of the YANG list that holds a key's server. */
+static inline const char *steering_list_of(const struct steering_key *key)
+{
+    return key->sorry ? "sorry-server" : "real-server";
+}
+
+/** Return whether a sorry server gets the checks of its virtual server. Any thread. */
+bool steering_sorry_inherits(const struct lyd_node *server, const struct lyd_node *sorry);
+
+/**
+ * Return whether a sorry server has health checks. Only such a sorry server follows orders. Any
+ * thread.
+ * @param sorry May be NULL.
+ */
+bool steering_sorry_is_checked(const struct lyd_node *server, const struct lyd_node *sorry);
+
+/** Find a key's server in the node of its virtual server. The result is borrowed, or NULL. */
 const struct lyd_node *steering_configured_in(const struct lyd_node *server,
                                               const struct steering_key *key);
 
-/** Return the key of a real server's node. The key borrows strings from both arguments. */
+/** Return the key of a real or sorry server's node. The key borrows strings from both arguments. */
 struct steering_key steering_key_of(const struct lyd_node *real, const char *virtual_server);
 
 #endif

@@ -34,7 +34,8 @@ bool steering_write_verdicts(FILE *stream, const struct steering_table *table)
         const struct steering_verdict *verdict = &record->verdict;
         if (verdict->health == STEERING_UNCHECKED)
             continue;
-        fprintf(stream, "verdict %d %" PRId32 " %d %" PRId64, (int)verdict->health, verdict->weight,
+        fputs(record->sorry ? "sorry-verdict" : "verdict", stream);
+        fprintf(stream, " %d %" PRId32 " %d %" PRId64, (int)verdict->health, verdict->weight,
                 verdict->inhibit | verdict->otherwise << 1, verdict->since);
         write_key(stream, record);
         fputc('\n', stream);
@@ -140,7 +141,7 @@ const char *steering_parse_order(const char *line, const char *end, char target[
     return cursor.at;
 }
 
-static void read_verdict(struct steering_table *table, struct cursor *cursor)
+static void read_verdict(struct steering_table *table, struct cursor *cursor, bool sorry)
 {
     struct steering_names names;
     struct steering_verdict verdict = {0};
@@ -151,6 +152,7 @@ static void read_verdict(struct steering_table *table, struct cursor *cursor)
     verdict.otherwise = marks & 2;
     verdict.since = take_number(cursor, INT64_MIN, INT64_MAX);
     struct steering_key key = take_key(cursor, &names);
+    key.sorry = sorry;
     if (cursor->bad)
         return;
     struct steering_record *record = steering_table_add(table, &key);
@@ -175,7 +177,9 @@ enum outcome steering_read_verdicts(struct steering_table *table, const char *da
     struct cursor cursor = {.at = data, .end = data + size};
     while (cursor.at < cursor.end && !cursor.bad) {
         if (take_word(&cursor, "verdict"))
-            read_verdict(table, &cursor);
+            read_verdict(table, &cursor, false);
+        else if (take_word(&cursor, "sorry-verdict"))
+            read_verdict(table, &cursor, true);
         else if (take_word(&cursor, "lost"))
             read_lost(table, &cursor, false);
         else if (take_word(&cursor, "otherwise-lost"))

@@ -17,8 +17,8 @@ static uint64_t hash_key(const struct steering_key *key)
 
 struct steering_key steering_record_key(const struct steering_record *record)
 {
-    return (struct steering_key){
-        .virtual_server = record->service->name, .address = record->address, .port = record->port};
+    return (struct steering_key){record->service->name, record->address, record->port,
+                                 record->sorry};
 }
 
 /* Virtual servers. */
@@ -53,7 +53,8 @@ static bool has_key(const void *thing, const void *wanted)
 {
     const struct steering_record *record = thing;
     const struct steering_key *key = wanted;
-    return record->port == key->port && !strcmp(record->address, key->address) &&
+    return record->port == key->port && record->sorry == key->sorry &&
+           !strcmp(record->address, key->address) &&
            !strcmp(record->service->name, key->virtual_server);
 }
 
@@ -73,6 +74,7 @@ struct steering_record *steering_table_add(struct steering_table *table,
     record = xcalloc(1, sizeof(*record));
     record->address = xstrdup(key->address);
     record->port = key->port;
+    record->sorry = key->sorry;
     record->service = service;
     record->verdict.weight = STEERING_WEIGHT_CONFIGURED;
     record->connections = -1;

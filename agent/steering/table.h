@@ -21,6 +21,7 @@ struct steering_record {
     struct steering_service *service;
     char *address; /**< Owned. */
     uint16_t port;
+    bool sorry;       /**< As in struct steering_key. Such a record has no order. */
     bool unconfirmed; /**< `quorum_lost` was last set during a transaction. */
     struct steering_record *next_of_service;
     /** Points to the link that points to this record in its virtual server's list. */

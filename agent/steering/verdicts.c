@@ -58,7 +58,7 @@ void steering_set_verdict(struct agent *agent, const struct steering_key *key,
         return;
     struct steering_sum before = sum_of(record);
     struct steering_service *service = record->service;
-    const bool proves = verdict->fresh && !record->verdict.fresh;
+    const bool proves = verdict->fresh && !record->verdict.fresh && !key->sorry;
     uv_mutex_lock(&steering->lock);
     record->verdict = *verdict;
     record->recalled = false;

@@ -257,7 +257,7 @@ struct way *ways_add(struct ways *ways, const struct steering_key *key)
 
 static void take_away(struct ways *ways, struct way *way)
 {
-    struct steering_key key = {way->virtual_server, way->address, way->port};
+    struct steering_key key = {way->virtual_server, way->address, way->port, false};
     unmark(ways, way);
     take_out(ways->by_key, &ways->count, place_of(ways, &key));
     free_way(way);
@@ -279,7 +279,7 @@ void ways_remove(struct ways *ways, struct way *way)
 static void read_line(struct ways *ways, const char *line)
 {
     char name[65], address[STEERING_ADDRESS_SIZE];
-    struct steering_key key = {name, address, 0};
+    struct steering_key key = {name, address, 0, false};
     uint32_t mark;
     char end;
     if (sscanf(line, "%" SCNu32 " %64s %47s %" SCNu16 "%c", &mark, name, address, &key.port,

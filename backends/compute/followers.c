@@ -64,8 +64,7 @@ static void lead_all(struct compute *compute, const char *name, const struct com
     const struct lyd_node *server =
         agent->running ? lookup_node(agent->schema, agent->running, SERVERS, name) : NULL;
     CHILDREN(server, "real-server", child) {
-        const struct steering_key key = {name, leaf_value(child, "address"),
-                                         (uint16_t)leaf_number(child, "port")};
+        const struct steering_key key = steering_key_of(child, name);
         lead(agent, &key, compute_node_at(state, key.address));
     }
 }

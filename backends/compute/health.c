@@ -167,7 +167,7 @@ static bool look_at_servers(struct compute *compute, const char *name, const cha
         const char *own = leaf_value(child, "address");
         if (address && strcmp(own, address) != 0)
             continue;
-        const struct steering_key key = {name, own, (uint16_t)leaf_number(child, "port")};
+        const struct steering_key key = steering_key_of(child, name);
         struct steering_server server;
         if (!address)
             drain_failed(compute, &key);

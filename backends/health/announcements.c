@@ -33,6 +33,8 @@ static void tell(const struct announcement *it)
 {
     if (it->server) {
         emit_server_event(it->server, &it->occasion);
+        if (it->server->sorry)
+            return;
         fifo_server(it->server, &it->occasion);
         hook_server(it->server, &it->occasion);
     } else {

@@ -12,11 +12,27 @@ static bool has_check(const struct lyd_node *health)
     return false;
 }
 
+static void review_sorry(struct preview *preview, const struct lyd_node *server,
+                         const struct lyd_node *sorry)
+{
+    const struct lyd_node *health = child_node(server, "health");
+    const bool has_own = has_check(child_node(sorry, "health"));
+    if (health ? steering_sorry_is_checked(server, sorry) && !has_own && !has_check(health)
+               : has_own)
+        preview_add(
+            preview, EFFECT_NONE, false, sorry,
+            "The sorry server %s port %s is not checked, because the virtual server %s has no %s.",
+            leaf_value(sorry, "address"), leaf_value(sorry, "port"), leaf_value(server, "name"),
+            health ? "check" : "'health'");
+}
+
 /* A server whose container "health" is disabled gets no note: an operator has chosen that. */
 static void review(struct preview *preview, const struct snapshot *snapshot,
                    const struct lyd_node *server)
 {
     const char *name = leaf_value(server, "name");
+    CHILDREN(server, "sorry-server", sorry)
+        review_sorry(preview, server, sorry);
     if (child_node(server, "health"))
         return;
     CHILDREN(server, "real-server", real) {

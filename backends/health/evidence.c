@@ -106,7 +106,7 @@ void health_add_evidence(void *arg, json_t *findings)
 bool health_repeats_first_run(const struct health_check *check)
 {
     const struct probe_status *status = probe_status(check->subscriber.probe);
-    return status->failures <= FAILURES_NEEDED && !status->latency &&
+    return !check->server->sorry && status->failures <= FAILURES_NEEDED && !status->latency &&
            evidence_is_wanted(check->server->service->engine->backend->agent);
 }
 
@@ -131,8 +131,7 @@ void health_hold_new_servers(const struct health_service *from, struct health_se
         return;
     for (size_t i = 0; i < to->server_count; i++) {
         struct health_server *server = &to->servers[i];
-        if (server->health != STEERING_UNCHECKED ||
-            service_find_server(from, server->address, server->port))
+        if (server->health != STEERING_UNCHECKED || service_find_server(from, server_key(server)))
             continue;
         for (size_t c = 0; c < server->check_count; c++)
             if (server->checks[c].verdict.state == STEERING_UNCHECKED)

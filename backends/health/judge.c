@@ -50,6 +50,10 @@ static const struct condition_kind kinds[] = {
                                .delay = HEALTH_NO_ANSWER_DELAY, .wait = WAIT_PENDING,
                                .services = SERVICE_BIT(SERVICE_VOLUME),
                                .over = "The service answers, or is not checked any more."},
+    [HEALTH_KIND_SORRY_DOWN] =
+        {"noria-health:sorry-server-down", "down", .severity = ALARM_WARNING, .local = true,
+         .alarm = true, .wait = WAIT_PENDING, .watch = WATCHED_NEVER,
+         .over = "It is not down any more, not checked, or taken out by an order."},
 };
 
 const struct condition_table health_conditions = CONDITION_TABLE(kinds);
@@ -59,8 +63,8 @@ const char *health_resource(const struct health_observation *observation,
 {
     if (observation->address)
         snprintf(resource, HEALTH_RESOURCE_SIZE,
-                 SERVER "/real-server[address='%s'][port='%" PRIu16 "']",
-                 observation->virtual_server, observation->address, observation->port);
+                 SERVER "/%s-server[address='%s'][port='%" PRIu16 "']", observation->virtual_server,
+                 observation->sorry ? "sorry" : "real", observation->address, observation->port);
     else if (observation->virtual_server)
         snprintf(resource, HEALTH_RESOURCE_SIZE, SERVER, observation->virtual_server);
     else
@@ -99,7 +103,7 @@ static void judge_state(const struct health_observation *observation, struct jud
         return;
     if (real->health == STEERING_DOWN && !observation->suspended &&
         (!real->untried || real->alarmed))
-        add(observation, judgement, HEALTH_KIND_DOWN, explain_down(real))->delay =
+        add(observation, judgement, health_down_kind(observation), explain_down(real))->delay =
             real->resumed ? RESUME_SECONDS : 0;
     if (real->flapping)
         add(observation, judgement, HEALTH_KIND_FLAPPING,

@@ -18,6 +18,7 @@ enum health_kind {
     HEALTH_KIND_UNKNOWN,
     HEALTH_KIND_EXPIRING,
     HEALTH_KIND_NO_ANSWER,
+    HEALTH_KIND_SORRY_DOWN,
 };
 
 /** What an observation is about. */
@@ -75,6 +76,7 @@ struct health_observation {
     const char *virtual_server; /**< NULL for HEALTH_TOPIC_ENGINE. */
     const char *address;        /**< The real server's address, or NULL. */
     uint16_t port;
+    bool sorry; /**< The address and port are those of a sorry server. */
     /**
      * The checks are paused, because this node currently has none of the virtual server's IP
      * addresses.
@@ -92,6 +94,12 @@ struct health_observation {
 
 /** All kinds of conditions of the health checks. */
 extern const struct condition_table health_conditions;
+
+/** Return the kind of condition that says that the observed server is down. */
+static inline enum health_kind health_down_kind(const struct health_observation *observation)
+{
+    return observation->sorry ? HEALTH_KIND_SORRY_DOWN : HEALTH_KIND_DOWN;
+}
 
 /** Write the instance path of the observed object to `resource`, and return `resource`. */
 const char *health_resource(const struct health_observation *observation,

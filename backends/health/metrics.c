@@ -75,9 +75,10 @@ static double find_expiry(const struct health_server *server)
     return first ? metric_whole((uint64_t)first / HEALTH_SECOND) : METRIC_ABSENT;
 }
 
-static void add_reals(struct metric_table *table, const struct health_service *service)
+static void add_servers(struct metric_table *table, const struct health_service *service,
+                        size_t first, size_t end)
 {
-    for (size_t i = 0; i < service->server_count; i++) {
+    for (size_t i = first; i < end; i++) {
         const struct health_server *server = &service->servers[i];
         char port[8];
         snprintf(port, sizeof(port), "%u", server->port);
@@ -90,6 +91,16 @@ static void add_reals(struct metric_table *table, const struct health_service *s
             row[3] = 1;
         row[4] = find_expiry(server);
     }
+}
+
+static void add_reals(struct metric_table *table, const struct health_service *service)
+{
+    add_servers(table, service, 0, service->server_count);
+}
+
+static void add_sorry(struct metric_table *table, const struct health_service *service)
+{
+    add_servers(table, service, service->server_count, service->total_count);
 }
 
 static double share_of(const struct latency_sum *sum, unsigned share)
@@ -127,6 +138,12 @@ static enum outcome read_real_servers(struct backend *backend, const struct snap
                                       struct metric_table *table, struct error *err)
 {
     return read_services(backend, running, table, add_reals);
+}
+
+static enum outcome read_sorry_servers(struct backend *backend, const struct snapshot *running,
+                                       struct metric_table *table, struct error *err)
+{
+    return read_services(backend, running, table, add_sorry);
 }
 
 static enum outcome read_engine(struct backend *backend, const struct snapshot *running,
@@ -172,6 +189,19 @@ static const struct metric real_metrics[] = {
     {0},
 };
 
+/* add_servers() fills both tables, so they have the same columns. */
+static const struct metric sorry_metrics[COUNT(real_metrics)] = {
+    {"up", NULL, METRIC_GAUGE, "1 if the sorry server is up by its checks, 0 if it is down.",
+     false},
+    {"check-median-seconds", "seconds", METRIC_GAUGE,
+     "Half of the passed runs of its slowest check took no longer.", false},
+    {"check-p99-seconds", "seconds", METRIC_GAUGE, "The same of 99 in 100 runs.", false},
+    {"taken-out", NULL, METRIC_GAUGE, "1 while the sorry server is drained; else absent.", false},
+    {"certificate-expiry-seconds", "seconds", METRIC_GAUGE,
+     "When its certificate ends, in seconds since 1970; absent without a verified check.", false},
+    {0},
+};
+
 static const struct metric engine_metrics[] = {
     {"probes", NULL, METRIC_GAUGE, "Different checks that run; equal ones are run once.", false},
     {"runs", NULL, METRIC_COUNTER, "Runs of checks since the agent started.", false},
@@ -203,6 +233,14 @@ static const struct metric_source real_servers = {
     .read = read_real_servers,
 };
 
+static const struct metric_source sorry_servers = {
+    .resource = "sorry-server",
+    .labels = (const char *const[]){"virtual-server", "address", "port", NULL},
+    .metrics = sorry_metrics,
+    .costly = true,
+    .read = read_sorry_servers,
+};
+
 static const struct metric_source engine_source = {
     .resource = "health-check",
     .labels = (const char *const[]){NULL},
@@ -210,5 +248,5 @@ static const struct metric_source engine_source = {
     .read = read_engine,
 };
 
-const struct metric_source *const health_metrics[] = {&virtual_servers, &latencies, &real_servers,
-                                                      &engine_source, NULL};
+const struct metric_source *const health_metrics[] = {
+    &virtual_servers, &latencies, &real_servers, &sorry_servers, &engine_source, NULL};

@@ -17,8 +17,8 @@ void notice_failure(const struct health_check *check, const struct probe_result 
 {
     const struct health_server *server = check->server;
     log_line(LOG_LEVEL_NOTICE, AREA_HEALTH,
-             "check %s of real server %s port %" PRIu16 " of %s failed: %s", check->name,
-             server->address, server->port, server->service->name,
+             "check %s of %s server %s port %" PRIu16 " of %s failed: %s", check->name,
+             server_kind(server), server->address, server->port, server->service->name,
              result->error ? result->error : "it does not say why");
 }
 
@@ -68,14 +68,15 @@ void emit_server_event(struct health_server *server, const struct health_occasio
     log_line(occasion->health == STEERING_DOWN ? LOG_LEVEL_WARNING
              : occasion->first                 ? LOG_LEVEL_INFO
                                                : LOG_LEVEL_NOTICE,
-             AREA_HEALTH, "real server %s port %" PRIu16 " of %s is %s%s%s%s%s", server->address,
-             server->port, service->name, state, check ? ": check " : "", check ? check->name : "",
-             error ? ": " : "", error ? error : "");
+             AREA_HEALTH, "%s server %s port %" PRIu16 " of %s is %s%s%s%s%s", server_kind(server),
+             server->address, server->port, service->name, state, check ? ": check " : "",
+             check ? check->name : "", error ? ": " : "", error ? error : "");
     publish_server_conditions(server);
     if (service->lost)
         publish_quorum_conditions(server->service);
     struct lyd_node *notice =
-        notice_new(service->engine->backend->agent, "noria-health", "real-server-state-change");
+        notice_new(service->engine->backend->agent, "noria-health",
+                   server->sorry ? "sorry-server-state-change" : "real-server-state-change");
     if (!notice)
         return;
     notice_add(notice, "virtual-server", service->name);
@@ -87,7 +88,7 @@ void emit_server_event(struct health_server *server, const struct health_occasio
     notice_add(notice, "error", error);
     if (result && result->latency)
         notice_add_number(notice, "latency", result->latency / 1000);
-    if (is_muted(server))
+    if (!server->sorry && is_muted(server))
         notice_add_flag(notice, "mail", false);
     event_emit_planned(service->engine->backend->agent, notice,
                        is_quiet(service, occasion->health == STEERING_UP, occasion->planned,
@@ -116,7 +117,7 @@ void emit_quorum_event(struct health_service *service, const struct health_quoru
 void notice_flapping(const struct health_server *server, bool flapping)
 {
     log_line(flapping ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, AREA_HEALTH,
-             "real server %s port %" PRIu16 " of %s %s", server->address, server->port,
-             server->service->name,
+             "%s server %s port %" PRIu16 " of %s %s", server_kind(server), server->address,
+             server->port, server->service->name,
              flapping ? "goes up and down: it is kept down" : "is steady again, or not damped");
 }

@@ -176,12 +176,14 @@ static enum outcome set_way(const struct lyd_node *check, const struct lyd_node 
                         "bind-address to an address of this node to which answers go.");
 }
 
-static enum outcome refuse_port(const struct lyd_node *check, struct error *err)
+static enum outcome refuse_port(const struct health_server *server, const struct lyd_node *check,
+                                struct error *err)
 {
     AUTO_FREE char *path = lyd_path(check, LYD_PATH_STD, NULL, 0);
     return refuse(err, TAG_INVALID_VALUE, path,
-                  "It is not clear which port is to be checked, since the real "
-                  "server's is 0: set connect-port.");
+                  "It is not clear which port is to be checked, since the %s "
+                  "server's is 0: set connect-port.",
+                  server_kind(server));
 }
 
 /* Return a reference to a leaf's text in libyang's dictionary. */
@@ -218,7 +220,7 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
     if (outcome != DONE)
         return outcome;
     if (!socket_address_port(&wish.target.address) && !wish.checker->portless)
-        return refuse_port(check, err);
+        return refuse_port(server, check, err);
     *added = (struct health_check){
         .server = server,
         .number = entry_row_number(defaults->entry, check),
@@ -262,8 +264,9 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
                                 const struct defaults *defaults, struct error *err)
 {
     const struct lyd_node *own = child_node(real, "health");
-    const struct lyd_node *inherited =
-        !leaf_is(own, "inherit-checks", "false") ? defaults->health : NULL;
+    const bool inherits = server->sorry ? steering_sorry_inherits(defaults->entry->node, real)
+                                        : !leaf_is(own, "inherit-checks", "false");
+    const struct lyd_node *inherited = inherits ? defaults->health : NULL;
     server->address = share_text(real, "address");
     server->port = (uint16_t)leaf_number(real, "port");
     server->weight = leaf_number_or(real, "weight", 1);
@@ -285,7 +288,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
 static void recall(struct health_server *server)
 {
     struct health_service *service = server->service;
-    struct steering_key key = {service->name, server->address, server->port};
+    struct steering_key key = server_key(server);
     struct steering_server known = {0};
     if (service->engine->backend->agent->steering)
         steering_read(service->engine->backend->agent, &key, &known);
@@ -306,7 +309,7 @@ static void recall(struct health_server *server)
 static enum outcome fill_servers(struct health_service *service, const struct lyd_node *node,
                                  const struct defaults *defaults, struct error *err)
 {
-    size_t count = 0;
+    size_t count = lookup_count(node, "sorry-server");
     CHILDREN(node, "real-server", real)
         count += !leaf_is(real, "enabled", "false");
     service->servers = xcalloc(count, sizeof(*service->servers));
@@ -318,14 +321,22 @@ static enum outcome fill_servers(struct health_service *service, const struct ly
         server->service = service;
         outcome = fill_server(server, real, defaults, err);
     }
+    service->total_count = service->server_count;
+    CHILDREN(node, "sorry-server", sorry) {
+        if (outcome != DONE || !steering_sorry_is_checked(node, sorry))
+            continue;
+        struct health_server *server = &service->servers[service->total_count++];
+        *server = (struct health_server){.service = service, .sorry = true};
+        outcome = fill_server(server, sorry, defaults, err);
+    }
     return outcome;
 }
 
 /* Servers are moved by the sort, so what points at them is set after it. */
 static void order_servers(struct health_service *service)
 {
-    qsort(service->servers, service->server_count, sizeof(*service->servers), server_compare);
-    for (size_t i = 0; i < service->server_count; i++) {
+    qsort(service->servers, service->total_count, sizeof(*service->servers), server_compare);
+    for (size_t i = 0; i < service->total_count; i++) {
         struct health_server *server = &service->servers[i];
         for (size_t c = 0; c < server->check_count; c++)
             server->checks[c].server = server;
@@ -429,7 +440,7 @@ void service_free(struct health_service *service)
     if (!service)
         return;
     const struct ly_ctx *ctx = service->engine->backend->schema->ctx;
-    for (size_t i = 0; i < service->server_count; i++) {
+    for (size_t i = 0; i < service->total_count; i++) {
         struct health_server *server = &service->servers[i];
         for (size_t c = 0; c < server->check_count; c++) {
             probe_release(server->checks[c].subscriber.probe);

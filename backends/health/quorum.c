@@ -14,15 +14,17 @@
 int server_compare(const void *a, const void *b)
 {
     const struct health_server *one = a, *other = b;
-    int order = strcmp(one->address, other->address);
+    int order = one->sorry != other->sorry ? one->sorry - other->sorry
+                                           : strcmp(one->address, other->address);
     return order ? order : (one->port > other->port) - (one->port < other->port);
 }
 
-struct health_server *service_find_server(const struct health_service *service, const char *address,
-                                          uint16_t port)
+struct health_server *service_find_server(const struct health_service *service,
+                                          struct steering_key key)
 {
-    const struct health_server key = {.address = address, .port = port};
-    return bsearch(&key, service->servers, service->server_count, sizeof(key), server_compare);
+    const struct health_server wanted = {
+        .address = key.address, .port = key.port, .sorry = key.sorry};
+    return bsearch(&wanted, service->servers, service->total_count, sizeof(wanted), server_compare);
 }
 
 /*
@@ -32,6 +34,8 @@ struct health_server *service_find_server(const struct health_service *service, 
 uint32_t server_weight_up(const struct health_server *server)
 {
     bool untried = server->health == STEERING_UNCHECKED && server->check_count;
+    if (server->sorry)
+        return 0;
     return verdict_weight_up(untried && server->service->lost ? STEERING_DOWN : server->health,
                              server->weight, server->order, server->order_weight);
 }
@@ -54,13 +58,18 @@ bool service_read_orders(struct health_service *service)
     size_t count = 0;
     steering_orders(agent, service->name, &rows, &count);
     bool any = count;
-    for (size_t i = 0; i < service->server_count; i++) {
+    for (size_t i = 0; i < service->total_count; i++) {
         any = any || service->servers[i].order != STEERING_ORDER_NONE;
         service->servers[i].was_out = server_is_out(&service->servers[i]);
         service->servers[i].order = STEERING_ORDER_NONE;
     }
     for (size_t i = 0; i < count; i++) {
-        struct health_server *server = service_find_server(service, rows[i].address, rows[i].port);
+        struct steering_key key = {.address = rows[i].address, .port = rows[i].port};
+        struct health_server *server = service_find_server(service, key);
+        key.sorry = true;
+        struct health_server *sorry = service_find_server(service, key);
+        if (sorry && steering_takes_out(rows[i].server.order.kind))
+            sorry->order = rows[i].server.order.kind;
         if (!server)
             continue;
         server->order = rows[i].server.order.kind;
@@ -125,7 +134,7 @@ void service_note_orders(struct health_service *service)
     uv_mutex_unlock(&service->engine->lock);
     if (!any)
         return;
-    for (size_t i = 0; i < service->server_count; i++)
+    for (size_t i = 0; i < service->total_count; i++)
         if (service->servers[i].was_out != server_is_out(&service->servers[i]))
             follow_order(&service->servers[i]);
     service_note_quorum(service);

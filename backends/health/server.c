@@ -64,7 +64,7 @@ static bool is_fresh(const struct health_server *server)
 void server_update_steering(struct health_server *server)
 {
     const struct health_service *service = server->service;
-    struct steering_key key = {service->name, server->address, server->port};
+    struct steering_key key = server_key(server);
     struct steering_verdict verdict = {
         .health = server->health,
         .weight = weight_now(server),
@@ -122,10 +122,10 @@ static void set_health(struct health_server *server, enum steering_health health
     server->resumed = false;
     uv_mutex_lock(&service->engine->lock);
     service->weight_up -= server_weight_up(server);
-    if (server->health == STEERING_DOWN) {
+    if (!server->sorry && server->health == STEERING_DOWN) {
         service->down--;
         server->up_at = service->slow_start ? uv_hrtime() : 0;
-    } else if (health == STEERING_DOWN) {
+    } else if (!server->sorry && health == STEERING_DOWN) {
         service->down++;
     }
     server->health = health;
@@ -233,7 +233,9 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     }
     if (passed) {
         uv_mutex_lock(&check->server->service->engine->lock);
-        histogram_note(&check->server->service->latencies, (double)result->latency / NANOSECONDS);
+        if (!check->server->sorry)
+            histogram_note(&check->server->service->latencies,
+                           (double)result->latency / NANOSECONDS);
         check->was_paused = false;
         uv_mutex_unlock(&check->server->service->engine->lock);
     }

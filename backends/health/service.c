@@ -102,10 +102,9 @@ static void carry(struct health_service *from, struct health_service *to)
     to->watched_since = from ? from->watched_since : health_time(to->engine);
     if (!from)
         availability_file_recall(to->engine->availability_file, to);
-    for (size_t i = 0; i < to->server_count; i++) {
+    for (size_t i = 0; i < to->total_count; i++) {
         struct health_server *server = &to->servers[i];
-        struct health_server *before =
-            from ? service_find_server(from, server->address, server->port) : NULL;
+        struct health_server *before = from ? service_find_server(from, server_key(server)) : NULL;
         if (before)
             carry_server(before, server);
         else if (!server->since)
@@ -129,11 +128,10 @@ static void retire(struct health_service *from, const struct health_service *to)
     const bool stays = has_same_name(from, to);
     service_for_each_check(from, probe_unsubscribe);
     former_checks_drop(from);
-    for (size_t i = 0; i < from->server_count; i++) {
+    for (size_t i = 0; i < from->total_count; i++) {
         struct health_server *server = &from->servers[i];
-        struct steering_key key = {from->name, server->address, server->port};
-        const struct health_server *next =
-            to ? service_find_server(to, server->address, server->port) : NULL;
+        struct steering_key key = server_key(server);
+        const struct health_server *next = to ? service_find_server(to, server_key(server)) : NULL;
         health_timer_unset(from->engine->timers, &server->timer);
         /* What damps flaps may go with the change, or come back with its end. */
         if (is_flapping(server) != (next && is_flapping(next)))
@@ -156,9 +154,9 @@ static void retire(struct health_service *from, const struct health_service *to)
 /* Rules may be others than before, so every verdict is worked out anew. */
 static void settle(struct health_service *service)
 {
-    for (size_t i = 0; i < service->server_count; i++) {
+    for (size_t i = 0; i < service->total_count; i++) {
         struct health_server *server = &service->servers[i];
-        struct steering_key key = {service->name, server->address, server->port};
+        struct steering_key key = server_key(server);
         if (server->by_way)
             steering_want_way(service->engine->backend->agent, &key);
         server_review(server);
@@ -268,7 +266,7 @@ void service_rest(struct health_service *service)
     hash_table_remove(&engine->services, &service->link);
     uv_mutex_unlock(&engine->lock);
     service_for_each_check(service, probe_unsubscribe);
-    for (size_t i = 0; i < service->server_count; i++)
+    for (size_t i = 0; i < service->total_count; i++)
         health_timer_unset(engine->timers, &service->servers[i].timer);
     say_good_bye(service);
 }

@@ -76,12 +76,13 @@ struct health_change {
 
 struct announcement;
 
-/** A real server that is checked. */
+/** A real server or a sorry server that is checked. */
 struct health_server {
     struct health_service *service;
     const char *address; /**< As configured. A reference in libyang's dictionary. */
     uint32_t weight;     /**< As configured. */
     uint16_t port;
+    bool sorry;   /**< A sorry server counts for no quorum, and has no hooks and no slow start. */
     bool inhibit; /**< The server stays in the IPVS table while it is down. */
     bool by_way;  /**< One of its checks is addressed to the virtual IP address. */
     /** The server's own hook commands, or NULL to use those of the service. Owned. */
@@ -142,8 +143,9 @@ struct health_service {
     uint32_t quorum, hysteresis;
     uint64_t slow_start; /**< Nanoseconds. */
     struct verdict_flap_rule flap_rule;
-    size_t server_count;
-    struct health_server *servers; /**< Ordered by address and port. Owned. */
+    size_t server_count;           /**< The number of real servers. */
+    size_t total_count;            /**< The number of real servers and checked sorry servers. */
+    struct health_server *servers; /**< Ordered by server_compare(). Owned. */
     uint64_t weight_up;            /**< The total weight of the real servers that serve. */
     unsigned down;                 /**< The number of real servers that are down. */
     bool lost;                     /**< The quorum is lost. */
@@ -210,11 +212,27 @@ bool service_confirm(struct health_service *service, uint64_t since);
  */
 void service_rest(struct health_service *service);
 
-/** Find a real server, or return NULL. Needs the lock, except on the core thread. In quorum.c. */
-struct health_server *service_find_server(const struct health_service *service, const char *address,
-                                          uint16_t port);
+/**
+ * Find a server, or return NULL. The key's virtual server is ignored. Needs the lock, except on the
+ * core thread. In quorum.c.
+ */
+struct health_server *service_find_server(const struct health_service *service,
+                                          struct steering_key key);
 
-/** Compare two real servers by address and port, for qsort(). */
+/** Return the key by which agent/steering knows a server. It borrows the server's strings. */
+static inline struct steering_key server_key(const struct health_server *server)
+{
+    return (struct steering_key){server->service->name, server->address, server->port,
+                                 server->sorry};
+}
+
+/** Return the word for a server's kind in messages: "real" or "sorry". */
+static inline const char *server_kind(const struct health_server *server)
+{
+    return server->sorry ? "sorry" : "real";
+}
+
+/** Compare two servers by address and port, for qsort(). Sorry servers come last. */
 int server_compare(const void *a, const void *b);
 
 /** Return the check that embeds a subscriber. */
@@ -226,7 +244,7 @@ static inline struct health_check *check_of(struct probe_subscriber *subscriber)
 /** Whether an operator has taken a real server out of service, so that it may be stopped. */
 static inline bool server_is_out(const struct health_server *server)
 {
-    return server->order == STEERING_ORDER_DRAIN || server->order == STEERING_ORDER_DOWN;
+    return steering_takes_out(server->order);
 }
 
 /** Process the result of a run. Implements probe_subscriber.noted. In server.c. */
@@ -291,7 +309,7 @@ bool service_is_suspended(const struct health_service *service);
 static inline void service_for_each_check(struct health_service *service,
                                           void (*act)(struct probe_subscriber *))
 {
-    for (size_t i = 0; i < service->server_count; i++)
+    for (size_t i = 0; i < service->total_count; i++)
         for (size_t c = 0; c < service->servers[i].check_count; c++)
             act(&service->servers[i].checks[c].subscriber);
 }
@@ -314,7 +332,7 @@ const char *health_cause_name(enum health_cause cause);
 /** Log a failed run, whether or not it changes the check result. */
 void notice_failure(const struct health_check *check, const struct probe_result *result);
 
-/** Report a changed check result: send real-server-state-change, log it, and update the alarm. */
+/** Report a changed check result: send its notification, log it, and update the alarm. */
 void emit_server_event(struct health_server *server, const struct health_occasion *occasion);
 
 /** Report a changed quorum: send quorum-change, log it, and update the alarm. */

@@ -59,10 +59,11 @@ static bool serves(const struct lyd_node *server, struct ip_address address, boo
     return marked && leaf_value(server, "firewall-mark");
 }
 
-/* Add a virtual server's dr and tun real servers to source->holders. */
-static void add_holders(struct health_sources *source, const struct lyd_node *server)
+/* Add the dr and tun servers of one of a virtual server's lists to source->holders. */
+static void add_holders(struct health_sources *source, const struct lyd_node *server,
+                        const char *list)
 {
-    CHILDREN(server, "real-server", real) {
+    CHILDREN(server, list, real) {
         const struct lyd_node *chooser = leaf_value(real, "forwarding-method") ? real : server;
         if (!leaf_is(chooser, "forwarding-method", "dr") &&
             !leaf_is(chooser, "forwarding-method", "tun"))
@@ -81,8 +82,10 @@ static struct health_sources *read_source(const struct schema *schema,
     source->revision = running->revision;
     const bool marked = is_placed_by_vrrp(schema, running, address);
     EACH_ENTRY(schema, running, SERVERS, entry)
-        if (serves(entry->node, address, marked))
-            add_holders(source, entry->node);
+        if (serves(entry->node, address, marked)) {
+            add_holders(source, entry->node, "real-server");
+            add_holders(source, entry->node, "sorry-server");
+        }
     return source;
 }
 

@@ -84,6 +84,17 @@ static void add_server(struct lyd_node *real, const struct health_server *server
         add_change(status, &server->history[i]);
 }
 
+static void add_servers(struct lyd_node *virtual, const char *list,
+                        const struct health_service *service)
+{
+    CHILDREN(virtual, list, child) {
+        const struct health_server *server =
+            service_find_server(service, steering_key_of(child, NULL));
+        if (server)
+            add_server((struct lyd_node *)child, server);
+    }
+}
+
 static void add_service(struct lyd_node *virtual, const struct health_service *service)
 {
     struct lyd_node *status = status_of(virtual);
@@ -98,12 +109,8 @@ static void add_service(struct lyd_node *virtual, const struct health_service *s
         unchecked += service->servers[i].health == STEERING_UNCHECKED;
     state_add_number(status, "servers-unchecked", unchecked);
     state_add_number(status, "weight-up", service->weight_up);
-    CHILDREN(virtual, "real-server", child) {
-        const struct health_server *server = service_find_server(
-            service, leaf_value(child, "address"), (uint16_t)leaf_number(child, "port"));
-        if (server)
-            add_server((struct lyd_node *)child, server);
-    }
+    add_servers(virtual, "real-server", service);
+    add_servers(virtual, "sorry-server", service);
 }
 
 /* The end of the class in which the run of a share of 99 in 100 is. */
@@ -147,6 +154,8 @@ static void number_all_checks(const struct entry *entry, const struct lyd_node *
     number_checks(entry, node);
     CHILDREN(node, "real-server", real)
         number_checks(entry, real);
+    CHILDREN(node, "sorry-server", sorry)
+        number_checks(entry, sorry);
 }
 
 /* The lock is held for one entry at a time, so that a long reading does not keep checks waiting. */

@@ -68,7 +68,7 @@ bool service_is_suspended(const struct health_service *service)
 /* Results in a row that were under way say nothing by the time that checks go on. */
 static void forget_streaks(struct health_service *service)
 {
-    for (size_t i = 0; i < service->server_count; i++)
+    for (size_t i = 0; i < service->total_count; i++)
         for (size_t c = 0; c < service->servers[i].check_count; c++) {
             service->servers[i].checks[c].verdict.streak = 0;
             service->servers[i].checks[c].was_paused = true;

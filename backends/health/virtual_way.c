@@ -69,7 +69,7 @@ void virtual_way_free(struct virtual_way *way)
 
 static const struct way *find(const struct virtual_way *way)
 {
-    struct steering_key key = {way->virtual_server, way->server, way->port};
+    struct steering_key key = {way->virtual_server, way->server, way->port, false};
     return ways_find(steering_ways(way->agent), &key);
 }
 

@@ -24,6 +24,7 @@ static struct health_observation name_observation(enum health_topic topic,
                                        .virtual_server = service->name,
                                        .address = server ? server->address : NULL,
                                        .port = server ? server->port : 0,
+                                       .sorry = server && server->sorry,
                                        .suspended = service->suspended};
 }
 
@@ -93,7 +94,8 @@ void publish_server_conditions(const struct health_server *server)
         real->error = find_error(server);
         real->alarmed =
             real->untried &&
-            condition_has_alarm(engine->backend->agent, &health_conditions.kinds[HEALTH_KIND_DOWN],
+            condition_has_alarm(engine->backend->agent,
+                                &health_conditions.kinds[health_down_kind(&observation)],
                                 health_resource(&observation, resource), NULL, NULL);
     }
     publish(engine, &observation);
@@ -139,7 +141,7 @@ void publish_quorum_conditions(struct health_service *service)
 
 void publish_service_conditions(struct health_service *service)
 {
-    for (size_t i = 0; i < service->server_count; i++)
+    for (size_t i = 0; i < service->total_count; i++)
         publish_server_conditions(&service->servers[i]);
     publish_quorum_conditions(service);
 }

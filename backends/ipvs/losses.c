@@ -200,8 +200,7 @@ static void look_at_health(struct survey *survey, const struct lyd_node *server,
     if (!holder)
         return;
     CHILDREN(server, "real-server", real) {
-        const struct steering_key key = {leaf_value(server, "name"), leaf_value(real, "address"),
-                                         (uint16_t)leaf_number(real, "port")};
+        const struct steering_key key = steering_key_of(real, leaf_value(server, "name"));
         struct steering_server state;
         steering_read(survey->engine->backend->agent, &key, &state);
         if (state.verdict.health != STEERING_DOWN)

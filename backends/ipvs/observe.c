@@ -67,12 +67,6 @@ struct survey {
 
 /* Real servers. */
 
-static struct steering_key key_of(const char *name, const struct lyd_node *real)
-{
-    return (struct steering_key){name, leaf_value(real, "address"),
-                                 (uint16_t)leaf_number(real, "port")};
-}
-
 static bool takes_clients(const struct survey *survey, const struct steering_key *key,
                           const struct lyd_node *real)
 {
@@ -92,7 +86,7 @@ static size_t observe_reals(struct survey *survey, const char *name,
     const char *method = leaf_value_or(server->node, "forwarding-method", "nat");
     size_t limited = 0;
     CHILDREN(server->node, "real-server", node) {
-        const struct steering_key key = key_of(name, node);
+        const struct steering_key key = steering_key_of(node, name);
         struct ip_address address;
         if (!takes_clients(survey, &key, node))
             continue;
@@ -192,7 +186,7 @@ static bool is_changing(const struct survey *survey, const struct entry *entry,
 {
     const char *name = leaf_value(entry->node, "name");
     for (size_t i = 0; i < server->real_count; i++) {
-        const struct steering_key key = key_of(name, server->reals[i].node);
+        const struct steering_key key = steering_key_of(server->reals[i].node, name);
         struct steering_server known;
         steering_read(survey->engine->backend->agent, &key, &known);
         if (server->reals[i].holding > IPVS_HOLDING_ACTIVE &&

@@ -125,12 +125,16 @@ static void fill_real(const struct reading *reading, const struct entry *entry,
 }
 
 /* Whether a sorry server is in the place of the real servers, and not there with weight 0. */
-static void fill_sorry(struct lyd_node *sorry, bool lost, const struct ipvs_service *service)
+static void fill_sorry(const struct entry *entry, struct lyd_node *sorry, bool lost,
+                       const struct ipvs_service *service)
 {
     struct ipvs_destination_id id;
     const struct ipvs_destination *held = NULL;
+    const uint32_t number = entry_row_number(entry, sorry);
     if (service && ipvs_desired_destination_id(sorry, &service->id, &id))
         held = ipvs_service_find(service, &id);
+    if (number)
+        state_add_number(sorry, "number", number);
     state_add_flag(sorry, "in-use", lost && held && held->weight);
 }
 
@@ -220,7 +224,7 @@ static void fill_service(const struct reading *reading, const struct entry *entr
         if (strcmp(child->schema->name, "real-server") == 0)
             fill_real(reading, entry, child, enabled, service);
         else if (strcmp(child->schema->name, "sorry-server") == 0)
-            fill_sorry(child, lost, service);
+            fill_sorry(entry, child, lost, service);
     }
 }
 

@@ -36,6 +36,8 @@ static const struct event_sentence sentences[] = {
      "Real server " REAL " is {state} after a commit"},
     {"real-server-state-change", NULL, NULL,
      "Real server " REAL " is {state}[ (check {check})][: {error}]"},
+    {"sorry-server-state-change", NULL, NULL,
+     "Sorry server " REAL " is {state}[ (check {check})][: {error}]"},
     {"quorum-change", "state", "lost",
      "Virtual server {virtual-server} has lost its quorum[: the weights that are up come to "
      "{weight-up}, and {quorum} is needed]"},
@@ -347,5 +349,5 @@ bool sentence_is_noise(const struct lyd_node *event)
         return !data_is(event, "name", "access");
     return starts_with(name, "netconf-session-") || !strcmp(name, "vrrp-new-master") ||
            data_is(event, "event", "waiting") || !strcmp(alarm, "real-server-down") ||
-           !strcmp(alarm, "quorum-lost");
+           !strcmp(alarm, "sorry-server-down") || !strcmp(alarm, "quorum-lost");
 }

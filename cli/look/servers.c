@@ -57,9 +57,10 @@ static void show_details(const struct view_row *row, const struct view_status *n
     terminal_print(PLAIN, "\n");
     show_rows(view_real_servers.columns, reals.list, reals.count);
     free(reals.list);
-    DATA_FOR(server, "sorry-server", sorry)
-        terminal_print(PLAIN, "Sorry server %s%s\n", format_endpoint(sorry).text,
-                       data_is(sorry, "in-use", "true") ? " serves in their place" : "");
+    DATA_FOR(server, "sorry-server", sorry) {
+        AUTO_FREE char *state = view_describe_sorry(sorry);
+        terminal_print(PLAIN, "Sorry server %s%s\n", format_endpoint(sorry).text, state);
+    }
     show_rules(server);
     if (data_find(server, "announce/reason"))
         terminal_print(PLAIN, "\nIts address is not offered to the routing daemon: %s.\n",

@@ -13,10 +13,10 @@ FILES = {
     "Slurm": "compute group_compute",
     "BGP": "announce readiness_routes",
     "nftables": "nftables firewalls",
-    "IPVS": "ipvs adoption bind_address connections directors drains drift gone_servers "
-            "group_drains groups hashing health_traffic health_way readiness_addresses "
-            "readiness_directors rename_traffic serving settings sorry_servers statistics steered "
-            "traffic unanswered",
+    "IPVS": "ipvs adoption bind_address checked_sorry_traffic connections directors drains drift "
+            "gone_servers group_drains groups hashing health_traffic health_way "
+            "readiness_addresses readiness_directors rename_traffic serving settings "
+            "sorry_servers statistics steered traffic unanswered",
     "keepalived": "vrrp failover group_vrrp import keepalived_mib readiness",
     "device group": "group_commit group_conflicts group_members group_merge group_orders "
                     "group_repair group_status group_systemd",

@@ -99,8 +99,7 @@ static void add_virtual_server(struct trap *trap, const struct lyd_node *server)
 static bool is_up(struct agent *agent, const char *virtual_server, const struct lyd_node *real)
 {
     struct steering_server known = {0};
-    const struct steering_key key = {virtual_server, leaf_value(real, "address"),
-                                     (uint16_t)leaf_number(real, "port")};
+    const struct steering_key key = steering_key_of(real, virtual_server);
     if (agent->steering)
         steering_read(agent, &key, &known);
     return known.verdict.health != STEERING_DOWN;

@@ -30,5 +30,12 @@ const struct snmp_notification health_notifications[] = {
      {SERVER, {NORIA_REASON, KIND_STRING, "error", NULL}, SERVER_NAME}},
     {7, "noria-health", "quorum-change", "state", "met", {QUORUM}},
     {8, "noria-health", "quorum-change", "state", "lost", {QUORUM}},
+    {16, "noria-health", "sorry-server-state-change", "state", "up", {SERVER, SERVER_NAME}},
+    {17,
+     "noria-health",
+     "sorry-server-state-change",
+     "state",
+     "down",
+     {SERVER, {NORIA_REASON, KIND_STRING, "error", NULL}, SERVER_NAME}},
     {.module = NULL},
 };

@@ -2,5 +2,6 @@
 
 const struct snmp_table *const health_tables[] = {
     &health_check_table,
+    &sorry_server_table,
     NULL,
 };

@@ -9,6 +9,6 @@
 /** All MIB tables of health checks, terminated by NULL. */
 extern const struct snmp_table *const health_tables[];
 
-extern const struct snmp_table health_check_table;
+extern const struct snmp_table health_check_table, sorry_server_table;
 
 #endif

@@ -51,9 +51,7 @@ struct ipvs_steered {
 
 static struct steering_key key_of(const char *name, const struct ipvs_destination *destination)
 {
-    return (struct steering_key){.virtual_server = name,
-                                 .address = leaf_value(destination->node, "address"),
-                                 .port = (uint16_t)leaf_number(destination->node, "port")};
+    return steering_key_of(destination->node, name);
 }
 
 /* Whether its connections are to go on even if the quorum is lost. */
@@ -158,24 +156,55 @@ static void keep_leaving(const struct steering_row *row, const struct ipvs_servi
     add_destination(service, NULL, &quiet, service->node);
 }
 
-/*
- * Sorry servers take over while the quorum is lost; some stay quiet while it is not.
- * @param reals How many destinations of the service are real servers; they come first.
- * @param quiesces As can_quiesce() says.
- */
-static void add_sorry(struct ipvs_service *service, size_t reals,
-                      const struct ipvs_destination *sorry, bool lost, bool quiesces)
+/* Return the check result and the order of a sorry server. One without checks has neither. */
+static struct steering_server read_sorry(struct agent *agent, const struct ipvs_service *service,
+                                         const struct ipvs_destination *sorry)
 {
-    bool stays = quiesces && leaf_flag(sorry->node, "inhibit");
-    struct ipvs_destination wanted = *sorry;
-    if (!lost && !stays)
-        return;
-    struct ipvs_destination *real = desired_already(service, reals, &sorry->id);
-    if (!lost && real)
-        return;
-    if (!lost)
-        wanted.weight = 0;
-    add_destination(service, real, &wanted, sorry->node);
+    const struct steering_key key = key_of(leaf_value(service->node, "name"), sorry);
+    struct steering_server known = {0};
+    if (steering_sorry_is_checked(service->node, sorry->node))
+        steering_read(agent, &key, &known);
+    return known;
+}
+
+/* Return the weight with which a sorry server would serve by its check result and its order. */
+static uint32_t find_sorry_weight(const struct steering_server *known,
+                                  const struct ipvs_destination *sorry)
+{
+    const struct steering_sum sum = steering_sum(known);
+    return !sum.present                               ? 0
+           : sum.weight == STEERING_WEIGHT_CONFIGURED ? sorry->weight
+                                                      : (uint32_t)sum.weight;
+}
+
+/*
+ * Sorry servers take over while the quorum is lost. If none of them is up, all serve that no order
+ * has taken out. Some of those that do not serve stay with weight 0, for their open connections.
+ */
+static void add_sorry_servers(const struct ipvs_engine *engine, struct ipvs_service *service,
+                              bool lost)
+{
+    struct agent *agent = engine->backend->agent;
+    const size_t reals = service->count;
+    bool any_up = false;
+    for (size_t i = 0; i < service->sorry_count && lost && !any_up; i++) {
+        const struct steering_server known = read_sorry(agent, service, &service->sorry[i]);
+        any_up = find_sorry_weight(&known, &service->sorry[i]);
+    }
+    for (size_t i = 0; i < service->sorry_count; i++) {
+        struct ipvs_destination sorry = service->sorry[i];
+        struct ipvs_destination *real = desired_already(service, reals, &sorry.id);
+        struct steering_server known = read_sorry(agent, service, &sorry);
+        if (lost && !any_up)
+            known.verdict.health = STEERING_UNCHECKED;
+        const struct steering_sum sum = steering_sum(&known);
+        const bool stays = can_quiesce(engine, service) && leaf_flag(sorry.node, "inhibit");
+        if (!sum.present || (!lost && (real || !stays)) ||
+            (sum.inhibited && !can_quiesce(engine, service)))
+            continue;
+        sorry.weight = lost ? find_sorry_weight(&known, &sorry) : 0;
+        add_destination(service, real, &sorry, sorry.node);
+    }
 }
 
 /* Return a copy of the destination that backup.h chooses. Its node is NULL if there is none. */
@@ -233,9 +262,7 @@ static void steer_service(const struct ipvs_engine *engine, struct ipvs_service 
         keep_leaving(&rows[i], held, desired, service);
     free(desired);
     free(rows);
-    const size_t reals = service->count;
-    for (size_t i = 0; i < service->sorry_count; i++)
-        add_sorry(service, reals, &service->sorry[i], lost, can_quiesce(engine, service));
+    add_sorry_servers(engine, service, lost);
     if (own.node)
         schedule_only(agent, service, own);
     ipvs_hashing_adapt(service);

@@ -82,17 +82,18 @@ static void add_ids(struct ipvs_ids *ids, uint32_t mark)
 }
 
 /*
- * Find the real server that `way` sends health checks to among the destinations of the virtual
- * server's service `model`. Return NULL if it is not there.
+ * Find the real or sorry server that `way` sends health checks to among the destinations of the
+ * virtual server's service `model`. Return NULL if it is not there.
  */
 static const struct ipvs_destination *destination_of(const struct ipvs_service *model,
                                                      const struct way *way)
 {
-    for (size_t i = 0; i < model->count; i++) {
-        const struct lyd_node *node = model->destinations[i].node;
-        if (!strcmp(leaf_value(node, "address"), way->address) &&
-            leaf_number(node, "port") == way->port)
-            return &model->destinations[i];
+    for (size_t i = 0; i < model->count + model->sorry_count; i++) {
+        const struct ipvs_destination *to =
+            i < model->count ? &model->destinations[i] : &model->sorry[i - model->count];
+        if (!strcmp(leaf_value(to->node, "address"), way->address) &&
+            leaf_number(to->node, "port") == way->port)
+            return to;
     }
     return NULL;
 }

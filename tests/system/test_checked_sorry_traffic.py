@@ -1,0 +1,194 @@
+"""Checked sorry servers in a real kernel, under a client."""
+
+import subprocess
+
+import pytest
+
+from cli import noria
+from health import HASTY, check, health
+from netconf import real, server, servers, stays, wait_for
+from test_health_traffic import HTTP, weights
+from test_traffic import CLEANUP, HANDLER, Traffic, fetch, set_up_network
+from verdict import Verdict, wait_until_well
+from webs import Web, is_up
+
+pytestmark = pytest.mark.kernel
+
+FIRST, SECOND, MAIN = (f"198.51.100.1{number}" for number in (1, 2, 3))
+CHECKED = "<check-sorry-servers>true</check-sorry-servers>"
+UNCHANGED = "the kernel's table is as configured"
+
+# With direct routing, the replies pass the director, and have its own address as their source.
+MORE_SETUP = """
+ip netns add web3
+ip link add to-web3 type veth peer name eth0 netns web3
+ip link set to-web3 master inside up
+ip -n web3 link set lo up; ip -n web3 link set eth0 up
+ip -n web3 addr add 198.51.100.13/24 dev eth0
+ip -n web3 route add default via 198.51.100.1
+sysctl -qw net.ipv4.conf.inside.accept_local=1 net.ipv4.conf.all.rp_filter=0
+sysctl -qw net.ipv4.conf.inside.rp_filter=0
+for n in 1 2 3; do ip -n web$n addr add 192.0.2.80/32 dev lo; done
+"""
+
+
+class AnyAddressWeb(Web):
+    """A web server that also answers on the virtual address."""
+
+    def start(self):
+        name = f"web{self.number}"
+        self.process = subprocess.Popen(
+            ["ip", "netns", "exec", name, "/usr/bin/python3", "-c", HANDLER, name, ""])
+        wait_for(lambda: fetch(f"http://{self.address}/"), f"{name} to answer")
+
+
+@pytest.fixture(name="webs")
+def fixture_webs(ipvs):
+    """The two sorry servers, and the real server."""
+    set_up_network()
+    webs = [AnyAddressWeb(number) for number in (1, 2, 3)]
+    try:
+        subprocess.run(["sh", "-ec", MORE_SETUP], check=True)
+        wait_for(lambda: all(map(is_up, ("inside", "to-client", "to-web3"))), "the links")
+        for web in webs:
+            web.start()
+        yield webs
+    finally:
+        for web in webs:
+            web.end()
+        subprocess.run(["sh", "-c", "ip link del to-web3; ip netns del web3" + CLEANUP], check=True)
+
+
+@pytest.fixture(name="daemon")
+def fixture_daemon(ipvs, daemon_factory):
+    return daemon_factory()
+
+
+def sorry(address, content=""):
+    return f"<sorry-server><address>{address}</address><port>80</port>{content}</sorry-server>"
+
+
+def configure(daemon, settings=HTTP + CHECKED, method="nat", pool=real(MAIN, 80), first=""):
+    with daemon.session() as session:
+        session.set(servers(server(
+            "web", f"<scheduler>rr</scheduler><forwarding-method>{method}</forwarding-method>"
+            + health(HASTY.replace("<timeout>1<", "<timeout>5<") + settings) + pool
+            + sorry(FIRST, first) + sorry(SECOND), "192.0.2.80", 80, operation="replace")))
+
+
+def reaches(*serving, quiet=()):
+    wanted = {**dict.fromkeys(serving, 1), **dict.fromkeys(quiet, 0)}
+    wait_for(lambda: weights() == wanted, f"the table {wanted}")
+
+
+def expect_answers(traffic, *addresses):
+    reaches(*addresses)
+    traffic.more(3)  # Some requests were under way.
+    start = len(traffic.replies)
+    traffic.more(10)
+    assert set(traffic.replies[start:]) == {f"web{address[-1]}" for address in addresses}
+
+
+def read_verdict(daemon):
+    with daemon.session() as session:
+        return Verdict(session)
+
+
+@pytest.mark.parametrize("method", ["nat", "dr"])
+def test_checked_sorry_servers_serve_while_they_are_up(webs, daemon, method):
+    first, _, main = webs
+    configure(daemon, method=method)
+    with Traffic() as traffic:
+        expect_answers(traffic, MAIN)
+        main.end()
+        expect_answers(traffic, FIRST, SECOND)
+        first.end()
+        expect_answers(traffic, SECOND)
+        wait_for(lambda: read_verdict(daemon).find("sorry-server-down"), "the warning")
+
+        start, before = len(traffic.replies), daemon.log().count(UNCHANGED)
+        daemon.stop()
+        daemon.start()
+        assert daemon.log().count(UNCHANGED) == before + 1
+        traffic.more(10)
+        assert set(traffic.replies[start:]) == {"web2"}
+        assert read_verdict(daemon).find("sorry-server-down")
+
+        first.start()
+        expect_answers(traffic, FIRST, SECOND)
+        main.start()
+        expect_answers(traffic, MAIN)
+    with daemon.session() as session:
+        wait_until_well(session)
+
+
+def test_checked_sorry_servers_all_serve_if_none_is_up(webs, daemon):
+    configure(daemon)
+    for web in (webs[2], webs[0]):
+        web.end()
+    reaches(SECOND)
+    webs[1].end()
+    reaches(FIRST, SECOND)
+    assert "is down, and serves in their place" in noria(daemon, "servers", "web").out
+    webs[0].start()
+    reaches(FIRST)
+    configure(daemon, HTTP)
+    reaches(FIRST, SECOND)
+    configure(daemon, HTTP + CHECKED + "<on-failure>inhibit</on-failure>")
+    reaches(FIRST, quiet=[SECOND, MAIN])
+
+
+def test_checked_sorry_servers_still_fail_open(webs, daemon):
+    """The recipe of the manual keeps the clients if a wrong check fails on all servers."""
+    pool = real(FIRST, 80) + real(SECOND, 80)
+    settings = CHECKED + "<on-failure>inhibit</on-failure>"
+    configure(daemon, HTTP + settings, pool=pool)
+    with Traffic() as traffic:
+        expect_answers(traffic, FIRST, SECOND)
+        configure(daemon, HTTP.replace("^web", "^wrong") + settings, pool=pool)
+        wait_for(lambda: read_verdict(daemon).kinds().count("sorry-server-down") == 2,
+                 "all checks to fail")
+        assert read_verdict(daemon).find("quorum-lost")
+        expect_answers(traffic, FIRST, SECOND)
+    assert set(traffic.replies) == {"web1", "web2"}
+
+
+def test_checked_sorry_server_follows_the_drain_of_its_host(webs, daemon):
+    webs[2].end()
+    configure(daemon, HTTP)
+    reaches(FIRST, SECOND)
+    assert noria(daemon, "drain", "--host", FIRST).status != 0
+    configure(daemon)
+    with Traffic() as traffic:
+        expect_answers(traffic, FIRST, SECOND)
+        start = len(traffic.replies)
+        drained = noria(daemon, "drain", "--host", FIRST, "--wait")
+        assert drained.status == 0, drained
+        webs[0].end()
+        expect_answers(traffic, SECOND)
+    assert set(traffic.replies[start:]) <= {"web1", "web2"}
+    assert f"Sorry server {FIRST}:80 is drained" in noria(daemon, "servers", "web").out
+    daemon.stop()
+    daemon.start()
+    webs[1].end()
+    wait_for(lambda: read_verdict(daemon).find("sorry-server-down"), "the warning")
+    assert read_verdict(daemon).kinds().count("sorry-server-down") == 1
+    stays(lambda: weights() == {SECOND: 1}, "the drained server gets no client", 1)
+
+    configure(daemon, HTTP)
+    reaches(FIRST, SECOND)
+    configure(daemon)
+    reaches(SECOND)
+    webs[0].start()
+    assert noria(daemon, "resume", "--host", FIRST).status == 0
+    reaches(FIRST)
+
+
+def test_checked_sorry_server_is_checked_through_the_virtual_address(webs, daemon):
+    own = health(check("way", "<tcp/>", "<via>virtual-address</via>"))
+    configure(daemon, HTTP, "dr", first=own)
+    state = "virtual-servers/virtual-server/sorry-server/health/status/state"
+    with daemon.session() as session:
+        wait_for(lambda: session.get(state) == ["up"], "the check to pass")
+        subprocess.run("ip -n web1 addr del 192.0.2.80/32 dev lo".split(), check=True)
+        wait_for(lambda: session.get(state) == ["down"], "the check to fail")
