@@ -57,10 +57,24 @@ static bool stops_boot(const struct mntent *line, const char *point)
             !strcmp(line->mnt_fsname, point));
 }
 
+/* Return whether /etc/fstab has a line for a mount point. That line then decides about the boot. */
+static bool is_listed(const char *point, FILE *system)
+{
+    struct mntent line;
+    char buffer[4096];
+    if (system)
+        rewind(system);
+    while (system && getmntent_r(system, &line, buffer, sizeof(buffer)))
+        if (!strcmp(line.mnt_dir, point))
+            return true;
+    return false;
+}
+
 static enum stage own_stage(const struct place *place, FILE *system)
 {
     const char *point = place->volume.mount_point;
-    bool network = needs_network(storage_type_name(place->volume.type), place->volume.options);
+    bool network = place->remote ||
+                   needs_network(storage_type_name(place->volume.type), place->volume.options);
     struct mntent line;
     char buffer[4096];
     if (place->group.shared || place->stacked)
@@ -94,9 +108,10 @@ static enum stage find_stage(const struct places *places, const struct place *pl
     const char *point = place->volume.mount_point;
     enum stage stage = own_stage(place, system);
     for (const struct place *outer = places->list; outer < place; outer++)
-        if (nesting_is_below(point, outer->volume.mount_point) && own_stage(outer, system) > stage)
+        if (nesting_is_below(point, outer->volume.mount_point) &&
+            !is_listed(outer->volume.mount_point, system) && own_stage(outer, system) > stage)
             stage = own_stage(outer, system);
-    return agent_needs(point) ? STAGE_AGENT : stage;
+    return agent_needs(point) || is_listed(point, system) ? STAGE_AGENT : stage;
 }
 
 /*

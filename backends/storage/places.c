@@ -21,6 +21,18 @@ static bool is_stacked(const struct storage *storage, const struct snapshot *run
     return false;
 }
 
+/* The first name is udev's, in /dev/disk/by-path. */
+static bool is_remote(const struct storage_group *group)
+{
+    for (size_t i = 0; i < group->disk_count; i++) {
+        const char *device = group->disks[i].device;
+        if (strstr(device, "-iscsi-") || starts_with(device, "/dev/nbd") ||
+            starts_with(device, "/dev/rbd"))
+            return true;
+    }
+    return false;
+}
+
 /* Insert a place behind those with an equal mount point. */
 static void insert(struct places *places, const struct place *place)
 {
@@ -40,6 +52,7 @@ void places_add(struct places *places, struct storage *storage, const struct sna
         storage_runtime_read(storage, group->name, &runtime);
         struct place place = {.group = {.shared = group->shared},
                               .stacked = is_stacked(storage, running, group),
+                              .remote = is_remote(group),
                               .stopped = runtime.order.kind == STORAGE_ORDER_STOP};
         memcpy(place.group.name, group->name, sizeof(group->name));
         for (size_t i = 0; !group->lent && i < group->volume_count; i++) {

@@ -15,6 +15,7 @@ struct place {
     struct storage_group group; /**< Only the fields `name` and `shared` are set. */
     struct storage_volume volume;
     bool stacked; /**< A disk of the group is a DRBD device or a configured logical volume. */
+    bool remote;  /**< The name of one of the group's disks shows that it needs the network. */
     bool stopped; /**< An operator has stopped the group. */
 };
 

@@ -22,12 +22,13 @@ static void a_volume_is_never_mounted_before_an_outer_one(void **state)
         const char *point, *options; /* Of the outer volume. The inner one is at /srv/a. */
         const char *line;            /* The last line, which is the inner volume's, or NULL. */
         enum storage_type type;
-        bool shared, stacked, stopped;
+        bool shared, stacked, stopped, remote;
     } rows[] = {
         {"/srv", "", "/dev/vg/in /srv/a xfs " LOCAL ",ro\n", STORAGE_EXT4},
         {"/srv", "", "/dev/vg/in /srv/a xfs " LOCAL ",ro\n", STORAGE_EXT4, .stopped = true},
         {"/srv", "_netdev", "/dev/vg/in /srv/a xfs " NETWORK ",ro\n", STORAGE_EXT4},
         {"/srv", "", "/dev/vg/in /srv/a xfs " NETWORK ",ro\n", STORAGE_GFS2},
+        {"/srv", "", "/dev/vg/in /srv/a xfs " NETWORK ",ro\n", STORAGE_EXT4, .remote = true},
         {"/srv", "", NULL, STORAGE_GFS2, .shared = true},
         {"/srv", "", NULL, STORAGE_EXT4, .stacked = true},
         {"/sr", "", "/dev/vg/in /srv/a xfs " LOCAL ",ro\n", STORAGE_GFS2, .shared = true},
@@ -37,6 +38,7 @@ static void a_volume_is_never_mounted_before_an_outer_one(void **state)
             {.group = {.name = "vg", .shared = rows[i].shared},
              .volume = {.name = "out", .type = rows[i].type},
              .stacked = rows[i].stacked,
+             .remote = rows[i].remote,
              .stopped = rows[i].stopped},
             {.group = {.name = "vg"},
              .volume = {
@@ -55,7 +57,7 @@ static void the_mount_point_decides_about_the_unit(void **state)
         {"/", NULL},         {"/var", NULL},      {"/var/lib", NULL}, {"/var/tmp", NULL},
         {"/tmp", NULL},      {"/var/www", LOCAL}, {"/home/a", LOCAL}, {"/net/a", NETWORK},
         {"/san/a", NETWORK}, {"/srv/a", NULL},    {"/srv/b", NULL},   {"/srv/c", LOCAL},
-        {"/srv/d", NULL}};
+        {"/srv/d", NULL},    {"/home", NULL}};
     char system[] = "/dev/sda2 /home ext4 defaults\nserver:/ /net nfs4 defaults\n"
                     "/dev/sdb /san xfs noatime,_netdev\n/srv/a /export/a none bind\n"
                     "tmpfs /srv/b/cache tmpfs defaults\n/srv/c/x /export/c none bind,nofail\n"
@@ -68,6 +70,16 @@ static void the_mount_point_decides_about_the_unit(void **state)
         if (rows[i][1] ? !strstr(text, rows[i][1]) : *text)
             fail_msg("%s: '%s'", rows[i][0], text);
     }
+}
+
+static void a_volume_of_the_system_leaves_inner_volumes_their_units(void **state)
+{
+    char system[] = "/dev/vg/var /var ext4 defaults\n/dev/vg/log /var/log ext4 defaults\n";
+    AUTO_FCLOSE FILE *file = fmemopen(system, strlen(system), "r");
+    struct place list[] = {{.volume = {.type = STORAGE_EXT4, .mount_point = "/var"}},
+                           {.volume = {.type = STORAGE_EXT4, .mount_point = "/var/lib/mysql"}}};
+    AUTO_FREE char *text = fstab_text(&(struct places){.list = list, .count = 2}, file);
+    assert_non_null(strstr(text, " /var/lib/mysql ext4 " LOCAL));
 }
 
 /* In the steps, a small letter mounts a volume, a capital unmounts it, and a digit activates it. */
@@ -114,6 +126,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_volume_is_never_mounted_before_an_outer_one),
         cmocka_unit_test(the_mount_point_decides_about_the_unit),
+        cmocka_unit_test(a_volume_of_the_system_leaves_inner_volumes_their_units),
         cmocka_unit_test(nested_steps_follow_the_paths),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
