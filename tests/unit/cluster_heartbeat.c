@@ -265,9 +265,24 @@ static void both_nodes_findings_make_the_state(void **unused)
     }
 }
 
+static void a_resource_of_two_groups_is_not_judged(void **state)
+{
+    static const char *const names[] = {"web", "MailTo::root", "db", "MailTo::root"};
+    struct heartbeat_findings findings = {0};
+    for (size_t i = 0; i < COUNT(names); i++)
+        ARRAY_APPEND(findings.resources, findings.count, findings.room,
+                     {.name = xstrdup(names[i]), .group = xstrdup(names[i / 2 * 2])});
+    heartbeat_findings_drop_repeated(&findings);
+    assert_int_equal(findings.count, 2);
+    assert_non_null(heartbeat_findings_get(&findings, "web"));
+    assert_non_null(heartbeat_findings_get(&findings, "db"));
+    heartbeat_findings_clear(&findings);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_resource_of_two_groups_is_not_judged),
         cmocka_unit_test(what_the_files_cannot_carry_is_refused),
         cmocka_unit_test(what_is_stored_is_refused_when_it_matters),
         cmocka_unit_test(nodes_must_agree_on_some_settings),

@@ -22,6 +22,27 @@ struct heartbeat_resource *heartbeat_findings_get(const struct heartbeat_finding
     return NULL;
 }
 
+void heartbeat_findings_drop_repeated(struct heartbeat_findings *findings)
+{
+    struct heartbeat_resource *all = findings->resources;
+    AUTO_FREE bool *repeated = xcalloc(findings->count, sizeof(*repeated));
+    size_t kept = 0;
+    for (size_t i = 0; i < findings->count; i++) {
+        const size_t first = (size_t)(heartbeat_findings_get(findings, all[i].name) - all);
+        if (first != i)
+            repeated[first] = repeated[i] = true;
+    }
+    for (size_t i = 0; i < findings->count; i++) {
+        if (repeated[i]) {
+            free(all[i].name);
+            free(all[i].group);
+        } else {
+            all[kept++] = all[i];
+        }
+    }
+    findings->count = kept;
+}
+
 void heartbeat_findings_set(struct heartbeat_findings *findings, const char *group,
                             enum heartbeat_finding finding)
 {

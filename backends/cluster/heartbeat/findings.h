@@ -58,6 +58,12 @@ struct heartbeat_pass {
 struct heartbeat_resource *heartbeat_findings_get(const struct heartbeat_findings *findings,
                                                   const char *name);
 
+/**
+ * Remove each resource whose name stands in several groups, as MailTo may. Its status cannot tell
+ * those groups apart, so it counts as started on each holder.
+ */
+void heartbeat_findings_drop_repeated(struct heartbeat_findings *findings);
+
 /** Give each resource of a group a new finding. `group` is the name of its first resource. */
 void heartbeat_findings_set(struct heartbeat_findings *findings, const char *group,
                             enum heartbeat_finding finding);

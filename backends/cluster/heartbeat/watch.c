@@ -155,6 +155,7 @@ void heartbeat_watch_list(const struct heartbeat_watch *watch)
     AUTO_FREE char *ha_cf = heartbeat_read(HEARTBEAT_FOLDER, "ha.cf");
     if (haresources && ha_cf && heartbeat_failback(ha_cf) != FAILBACK_LEGACY)
         haresources_each(haresources, list_resource, &listing);
+    heartbeat_findings_drop_repeated(&listing.new);
     heartbeat_findings_clear(watch->findings);
     *watch->findings = listing.new;
 }
