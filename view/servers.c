@@ -89,7 +89,7 @@ static const char *find_error(const struct lyd_node *server)
 
 char *view_describe_sorry(const struct lyd_node *sorry)
 {
-    const char *state = data_is(sorry, "order", "drain")         ? " drains"
+    const char *state = data_is(sorry, "order/drained", "false") ? " drains"
                         : data_find(sorry, "order")              ? " is drained"
                         : data_is(sorry, HEALTH "state", "down") ? " is down"
                         : data_is(sorry, HEALTH "state", "up")   ? " is up"

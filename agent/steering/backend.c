@@ -71,24 +71,28 @@ static void add_order(struct steering *steering, const struct steering_key *key,
     add_drain_state(node, server);
 }
 
-/* @param key The key of an order. `server` is the copy of the entry's node that gets the state. */
+/*
+ * Add the container "order" to a checked sorry server that an order takes out.
+ * @param key The key of that order.
+ * @param server The copy of the entry's node that gets the state.
+ */
 static enum outcome add_sorry_order(struct agent *agent, const struct entry *entry,
-                                    struct steering_key key, struct lyd_node *server,
+                                    const struct steering_key *key, struct lyd_node *server,
                                     struct error *err)
 {
-    struct steering_server known;
-    key.sorry = true;
-    const struct lyd_node *sorry = steering_configured_in(entry->node, &key);
-    struct lyd_node *copy =
-        steering_sorry_is_checked(entry->node, sorry) ? edit_twin(sorry, server) : NULL;
-    if (!copy)
+    const struct steering_key own = {key->virtual_server, key->address, key->port, true};
+    const struct lyd_node *sorry = steering_configured_in(entry->node, &own);
+    struct lyd_node *added,
+        *copy = steering_sorry_is_checked(entry->node, sorry) ? edit_twin(sorry, server) : NULL;
+    struct steering_server known = {0};
+    if (copy)
+        steering_read(agent, &own, &known);
+    if (!known.order.kind)
         return DONE;
-    steering_read(agent, &key, &known);
-    return known.order.kind &&
-                   lyd_new_path(copy, NULL, "noria-operations:order",
-                                steering_drains(&known.order) ? "drain" : "drained", 0, NULL)
-               ? fail_memory(err)
-               : DONE;
+    if (lyd_new_path(copy, NULL, "noria-operations:order", NULL, 0, &added))
+        return fail_memory(err);
+    add_order(agent->steering, key, &known, added);
+    return DONE;
 }
 
 static enum outcome add_server_orders(struct agent *agent, const struct entry *entry,
@@ -105,7 +109,7 @@ static enum outcome add_server_orders(struct agent *agent, const struct entry *e
         const struct steering_key key = {name, rows[i].address, rows[i].port, false};
         const struct lyd_node *real = steering_configured_in(entry->node, &key);
         struct lyd_node *added, *copy = real ? edit_twin(real, node) : NULL;
-        if (add_sorry_order(agent, entry, key, node, err) != DONE)
+        if (add_sorry_order(agent, entry, &key, node, err) != DONE)
             return FAILED;
         if (copy) {
             if (lyd_new_inner(copy, module, "order", 0, &added))

@@ -50,6 +50,7 @@ static void check_record(struct steering *steering, struct steering_record *reco
 {
     struct steering_service *service = record->service;
     struct steering_key key = steering_record_key(record);
+    struct steering_order of_host;
     bool configured = steering_is_configured(steering->agent, &key);
     bool leaves = record->order && record->order->kind == STEERING_ORDER_LEAVE;
     bool keeps_order = leaves ? goes_on_leaving(steering, record)
@@ -66,6 +67,9 @@ static void check_record(struct steering *steering, struct steering_record *reco
         notice_drain(steering->agent, &key, record->order->kind, "cancelled", record->connections);
     if (!keeps_order)
         forget_order(steering, record);
+    if (!keeps_order && steering_follows_host(steering->agent, &key) &&
+        hosts_order(steering, key.address, &of_host))
+        steering_set_order(steering->agent, &key, &of_host, NULL, NULL);
     if (!keeps_verdict)
         forget_verdict(steering, record);
     if (!transactions_unsettled(steering->agent->transactions))

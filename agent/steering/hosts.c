@@ -115,6 +115,8 @@ static bool renew(void *arg, const struct steering_key *key)
     struct steering_server now;
     struct steering_order next;
     steering_read(steering->agent, key, &now);
+    if (now.order.kind == STEERING_ORDER_LEAVE) /* It may still be a sorry server. */
+        steering_note(steering, steering_table_service(&steering->table, key->virtual_server));
     if (!now.order.host && (!find(steering, key->address) || keeps_away(&now.order)))
         return false;
     /*

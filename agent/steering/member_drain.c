@@ -115,17 +115,39 @@ static bool needs_hosts(struct agent *agent, const struct lyd_node *server, cons
     return here && !is_enough(server, *elsewhere);
 }
 
+/* Return whether a virtual server's clients depend on the checked sorry servers of some hosts. */
+static bool needs_sorry_hosts(struct agent *agent, const struct lyd_node *server,
+                              const json_t *hosts)
+{
+    const char *name = leaf_value(server, "name");
+    bool here = false, elsewhere = false;
+    CHILDREN(server, "sorry-server", sorry) {
+        const struct steering_key key = steering_key_of(sorry, name);
+        struct steering_server known = {0};
+        const bool checked = steering_sorry_is_checked(server, sorry);
+        if (checked)
+            steering_read(agent, &key, &known);
+        const struct steering_sum sum = steering_sum(&known);
+        *(checked && is_at(sorry, hosts) ? &here : &elsewhere) |=
+            sum.present && (sum.weight || !checked);
+    }
+    return here && !elsewhere && steering_quorum_lost(agent, name);
+}
+
 void member_drain_warn(struct agent *agent, const char *address, struct lyd_node *reply)
 {
     json_auto_t *hosts = json_pack("{sb}", address, true);
     uint64_t elsewhere;
     EACH_ENTRY(agent->schema, agent->running, SERVERS, entry) {
+        const bool needs_sorry = needs_sorry_hosts(agent, entry->node, hosts);
         if (leaf_is(entry->node, "enabled", "false") ||
-            !needs_hosts(agent, entry->node, hosts, &elsewhere))
+            !(needs_sorry || needs_hosts(agent, entry->node, hosts, &elsewhere)))
             continue;
-        AUTO_FREE char *text = xformat(
-            "Without %s, the virtual server %s %s.", address, leaf_value(entry->node, "name"),
-            elsewhere ? "lacks its quorum" : "has no real server for new clients");
+        AUTO_FREE char *text = xformat("Without %s, the virtual server %s %s.", address,
+                                       leaf_value(entry->node, "name"),
+                                       needs_sorry ? "has no working sorry server for its clients"
+                                       : elsewhere ? "lacks its quorum"
+                                                   : "has no real server for new clients");
         state_add(reply, "warning", text);
         return;
     }

@@ -246,7 +246,8 @@ void steering_end_drain(struct agent *agent, const struct steering_key *key, boo
     order.cut = cut < INT32_MAX ? (int32_t)cut : INT32_MAX;
     if (order.kind == STEERING_ORDER_DRAIN)
         order.drained = true;
-    else
+    else if (!steering_follows_host(agent, key) ||
+             !hosts_order(agent->steering, key->address, &order))
         order = (struct steering_order){0};
     steering_set_order(agent, key, &order, NULL, NULL);
 }

@@ -6,14 +6,21 @@
 
 #include "agent/steering/internal.h"
 
-/* Call it with steering->lock held. */
+/*
+ * A leaving real server keeps its own order during a drain of its host. Call it with steering->lock
+ * held.
+ */
 static void add_sorry_order(const struct steering *steering, struct steering_key key,
                             struct steering_server *server)
 {
     key.sorry = false;
     const struct steering_record *record = steering_table_find(&steering->table, &key);
-    if (record && record->order && steering_takes_out(record->order->kind))
+    if (!record || !record->order)
+        return;
+    if (steering_takes_out(record->order->kind))
         server->order = *record->order;
+    else if (record->order->kind == STEERING_ORDER_LEAVE)
+        hosts_order(steering, key.address, &server->order);
 }
 
 void steering_read(struct agent *agent, const struct steering_key *key,

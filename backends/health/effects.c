@@ -89,11 +89,37 @@ static void compare_server(struct preview *preview, struct preview_change change
                     name);
 }
 
+/* While the quorum is lost, warn if clients will get to a sorry server that is down. */
+static void compare_sorry(struct preview *preview, struct preview_change change)
+{
+    const char *name = leaf_value(change.before, "name");
+    bool works = false, keeps_one = false, frees_dead = false, keeps_dead = false;
+    CHILDREN(change.before, "sorry-server", sorry) {
+        const struct steering_key key = steering_key_of(sorry, name);
+        const struct lyd_node *kept = steering_configured_in(change.after, &key);
+        struct steering_server known;
+        steering_read(preview->agent, &key, &known);
+        const bool is_dead = kept && known.verdict.health == STEERING_DOWN;
+        works |= takes_clients(sorry, &known);
+        keeps_one |= takes_clients(kept, &known);
+        keeps_dead |= is_dead;
+        frees_dead |= is_dead && !steering_sorry_is_checked(change.after, kept);
+    }
+    if (works && (frees_dead || (keeps_dead && !keeps_one)) &&
+        steering_quorum_lost(preview->agent, name))
+        preview_add(preview, EFFECT_UNSERVED, false, change.after,
+                    "Virtual server %s: its quorum is lost, and a sorry server that is down may "
+                    "get clients.",
+                    name);
+}
+
 static void compare(struct preview *preview, const struct preview_change *changes, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        if (changes[i].before && changes[i].after)
+        if (changes[i].before && changes[i].after) {
             compare_server(preview, changes[i]);
+            compare_sorry(preview, changes[i]);
+        }
 }
 
 const struct preview_part health_effects = {

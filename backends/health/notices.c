@@ -88,7 +88,7 @@ void emit_server_event(struct health_server *server, const struct health_occasio
     notice_add(notice, "error", error);
     if (result && result->latency)
         notice_add_number(notice, "latency", result->latency / 1000);
-    if (!server->sorry && is_muted(server))
+    if (is_muted(server))
         notice_add_flag(notice, "mail", false);
     event_emit_planned(service->engine->backend->agent, notice,
                        is_quiet(service, occasion->health == STEERING_UP, occasion->planned,

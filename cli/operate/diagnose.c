@@ -225,6 +225,18 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real)
     }
 }
 
+/* Add a line for a sorry server that is down or drained. */
+static void check_sorry(struct diagnosis *diagnosis, const struct lyd_node *sorry)
+{
+    const bool is_out = data_find(sorry, "order");
+    if (!is_out && !data_is(sorry, "health/status/state", "down"))
+        return;
+    AUTO_FREE char *state = view_describe_sorry(sorry);
+    SAY(diagnosis, STATUS_WARNING, format_endpoint(sorry).text,
+        is_out ? "see 'noria status' for its order" : "mend the service, or the check",
+        "this sorry server%s", state);
+}
+
 const char *diagnosis_first_address(const struct diagnosis *diagnosis)
 {
     const struct lyd_node *member = data_find(diagnosis->server, "member");
@@ -509,6 +521,8 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
         check_real(&diagnosis, real);
         check_way_back(&diagnosis, real);
     }
+    DATA_FOR(found.server, "sorry-server", sorry)
+        check_sorry(&diagnosis, sorry);
     diagnosis_check_handshakes(&diagnosis);
     check_ways(&diagnosis, local);
     diagnosis_check_ecmp(&diagnosis, local);

@@ -31,6 +31,14 @@ sysctl -qw net.ipv4.conf.inside.rp_filter=0
 for n in 1 2 3; do ip -n web$n addr add 192.0.2.80/32 dev lo; done
 """
 
+# Opens a connection to each of two real servers, and keeps them until its input ends.
+HOLD = """
+import socket, sys
+held = [socket.create_connection(("192.0.2.80", 80)) for _ in range(2)]
+print("open")
+sys.stdin.read()
+"""
+
 
 class AnyAddressWeb(Web):
     """A web server that also answers on the virtual address."""
@@ -182,6 +190,54 @@ def test_checked_sorry_server_follows_the_drain_of_its_host(webs, daemon):
     webs[0].start()
     assert noria(daemon, "resume", "--host", FIRST).status == 0
     reaches(FIRST)
+
+
+def do(daemon, *lines):
+    """Run commands that must succeed, and return what the last one has printed."""
+    for line in lines:
+        done = noria(daemon, *line.split(), COLUMNS="400")
+        assert done.status == 0, done
+    return done.out + done.err
+
+
+def test_checked_sorry_server_stays_drained_when_its_real_server_is_deleted(webs, daemon):
+    configure(daemon, pool=real(MAIN, 80) + real(FIRST, 80))
+    do(daemon, f"drain web {FIRST}:80 --wait", f"drain --host {FIRST}",
+       f"delete virtual-server web real-server {FIRST}:80", "commit --confirm 10m", "commit")
+    webs[2].end()
+    reaches(SECOND)
+
+
+def test_checked_sorry_server_is_drained_while_its_real_server_leaves(webs, daemon):
+    configure(daemon, pool=real(MAIN, 80) + real(FIRST, 80))
+    do(daemon, "set virtual-server web graceful-removal timeout 5s", "commit")
+    held = subprocess.Popen(["ip", "netns", "exec", "client", "/usr/bin/python3", "-uc", HOLD],
+                            stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    with held:
+        held.stdout.readline()
+        do(daemon, f"delete virtual-server web real-server {FIRST}:80", "commit",
+           f"drain --host {FIRST}")
+        webs[2].end()
+        wait_for(lambda: weights().get(SECOND), "the lost quorum")
+        assert not weights().get(FIRST)
+        with daemon.session() as session:
+            wait_for(lambda: not session.get("virtual-servers/virtual-server/leaving/port"),
+                     "the end of the removal")
+    reaches(SECOND)
+
+
+def test_checked_sorry_warns_before_clients_get_to_a_dead_one(webs, daemon):
+    webs[2].end()
+    webs[0].end()
+    configure(daemon)
+    reaches(SECOND)
+    assert "this sorry server is down" in noria(daemon, "diagnose", "web", COLUMNS="400").out
+    for edit in (f"delete virtual-server web sorry-server {SECOND}:80",
+                 "delete virtual-server web health check-sorry-servers"):
+        assert "a sorry server that is down may get clients" in do(daemon, edit, "validate")
+        do(daemon, "discard")
+    assert "no working sorry server" not in do(daemon, f"drain --host {FIRST}")
+    assert "no working sorry server" in do(daemon, f"drain --host {SECOND}")
 
 
 def test_checked_sorry_server_is_checked_through_the_virtual_address(webs, daemon):

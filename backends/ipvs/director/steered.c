@@ -194,13 +194,15 @@ static void add_sorry_servers(const struct ipvs_engine *engine, struct ipvs_serv
     for (size_t i = 0; i < service->sorry_count; i++) {
         struct ipvs_destination sorry = service->sorry[i];
         struct ipvs_destination *real = desired_already(service, reals, &sorry.id);
+        const struct steering_key key = key_of(leaf_value(service->node, "name"), &sorry);
         struct steering_server known = read_sorry(agent, service, &sorry);
         if (lost && !any_up)
             known.verdict.health = STEERING_UNCHECKED;
         const struct steering_sum sum = steering_sum(&known);
         const bool stays = can_quiesce(engine, service) && leaf_flag(sorry.node, "inhibit");
         if (!sum.present || (!lost && (real || !stays)) ||
-            (sum.inhibited && !can_quiesce(engine, service)))
+            (sum.inhibited && !can_quiesce(engine, service) &&
+             !drains_connections(engine, &key, service)))
             continue;
         sorry.weight = lost ? find_sorry_weight(&known, &sorry) : 0;
         add_destination(service, real, &sorry, sorry.node);
