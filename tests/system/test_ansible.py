@@ -7,6 +7,7 @@ import shutil
 import pytest
 
 from daemon import PERMIT_ADMIN, SOURCE, USER, free_port, make_user
+from health import QUICK, Listener, check, checked
 from netconf import AGENT, BASE, real, server, servers, wait_for
 from playbooks import calm_settings, play_of, player
 
@@ -90,6 +91,20 @@ def test_a_real_server_is_drained(fleet):
         running = session.data("running")
         output = fleet("drain.yml", **{**where, "address": "10.0.0.9"}, weight=4, status=2)
         assert "There is no real server 10.0.0.9" in output and session.data("running") == running
+
+
+def test_a_host_with_a_checked_sorry_server_is_drained_and_resumed(fleet):
+    spare, order = Listener(), "virtual-servers/virtual-server/sorry-server/order/kind"
+    host = {"address": "127.0.0.1", "timeout": 20}
+    with fleet.daemon.session() as session:
+        session.set(checked(QUICK + check("port") + "<check-sorry-servers>true</check-sorry-servers>",
+                            f"<sorry-server><address>127.0.0.1</address><port>{spare.port}</port>"
+                            "</sorry-server>"))
+        output = fleet([play_of([{"noria.noria.order": {**host, "order": "drain", "timeout": 1}}])],
+                       status=2)
+        assert "unknown number" in output and session.get(order) == ["drain"]
+        fleet([play_of([{"noria.noria.order": {**host, "order": "resume", "wait_for_health": True}}])])
+        assert session.get(order) == []
 
 
 def change_of(folder, config):

@@ -86,7 +86,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 real_servers:
-  description: The real servers on each member, with the orders that hold now.
+  description:
+    - The real servers on each member, with the orders that hold now.
+    - For a host, its checked sorry servers are listed too, with the status C(sorry).
   returned: success
   type: list
   elements: dict

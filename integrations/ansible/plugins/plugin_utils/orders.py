@@ -16,6 +16,7 @@ from .yang import descend
 
 ORDER = noria("operations", "order")
 CHECKS = noria("health", "health", "<status><state/><check><runs/><failures/></check></status>")
+RESULT = noria("health", "health", "<status><state/></status>")
 MAINTENANCE = "noria group maintenance "  # begins the reason of a maintenance's drain
 GROUP_PROGRESS = "2026-12-30"  # from this revision of noria-operations, a drain answers for all
 
@@ -40,11 +41,19 @@ class Target:
                      f"<virtual-server>{leaves({'name': self.server})}{content}</virtual-server>")
 
     def look(self, members: list[Session], content: str) -> dict[tuple[str, ...], Element]:
-        """The real servers by member, virtual server, address and port."""
+        """The real servers by member, virtual server, address and port.
+
+        A host's checked sorry servers count, too, unless they are real servers as well.
+        """
+        keys = leaves({"address": self.address, "port": self.port})
+        wanted = f"<real-server>{keys}{content}</real-server>"
+        if not self.server:
+            wanted += f"<sorry-server>{keys}{content}{RESULT}</sorry-server>"
         return {(member.name, server.findtext("name", ""), real.findtext("address", ""),
                  real.findtext("port", "")): real for member in members
-                for server in member.get(self.around(content)).iter("virtual-server")
-                for real in server.iterfind("real-server")}
+                for server in member.get(self.around(wanted, False)).iter("virtual-server")
+                for real in (*server.iterfind("sorry-server/health/status/../.."),
+                             *server.iterfind("real-server"))}
 
 
 def read_target(session: Session, server: str | None, address: str | None,
@@ -192,7 +201,8 @@ def host_order(session: Session, target: Target) -> Element | None:
 
 def describe(reals: dict[tuple[str, ...], Element]) -> list[dict[str, Any]]:
     return [{"member": member, "virtual_server": server, "address": address, "port": int(port),
-             "status": real.findtext("oper-status"), "order": real.findtext("order/kind", "none"),
+             "status": real.findtext("oper-status") if real.tag == "real-server" else "sorry",
+             "order": real.findtext("order/kind", "none"),
              "owner": real.findtext("order/owner"), "reason": real.findtext("order/reason")}
             for (member, server, address, port), real in reals.items()]
 
