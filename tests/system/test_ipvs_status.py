@@ -17,6 +17,7 @@ from verdict import Verdict, wait_until_not_well, wait_until_well
 pytestmark = pytest.mark.kernel
 
 ALARMS = "alarms/alarm-list/alarm/alarm-type-id"
+EXPORTED = "virtual-servers/virtual-server/announce/exported"
 LOCAL = BIND + real("127.0.0.1", 80)
 
 
@@ -42,6 +43,8 @@ def test_verdict_needs_a_routing_daemon_for_an_offer(session, tmp_path):
         bird = start(stack)
         session.set(offered())
         wait_until_well(session)
+        # The end of a daemon is an outage only if the agent has seen its sessions.
+        wait_for(lambda: session.get(EXPORTED) == ["true"], "the daemon's answer")
         bird.send_signal(signal.SIGSTOP)
         assert wait_until_not_well(session).find("routing-daemon-down").is_alarm
         assert "bird is stopped" in find_text() and Verdict(session).status == "warning"
