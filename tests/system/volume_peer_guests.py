@@ -135,7 +135,8 @@ def healthy_pair(alpha, bravo):
     assert alpha.order(FAIL_OVER) == ""
     assert "down" in serves(bravo)
     are_well(alpha, bravo)
-    assert [node.alarm_history() for node in (alpha, bravo)] == before
+    after = [node.alarm_history() for node in (alpha, bravo)]
+    assert after == before, f"{before} became {after}"
 
 
 @scene
