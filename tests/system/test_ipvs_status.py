@@ -46,7 +46,8 @@ def test_verdict_needs_a_routing_daemon_for_an_offer(session, tmp_path):
         # The end of a daemon is an outage only if the agent has seen its sessions.
         wait_for(lambda: session.get(EXPORTED) == ["true"], "the daemon's answer")
         bird.send_signal(signal.SIGSTOP)
-        assert wait_until_not_well(session).find("routing-daemon-down").is_alarm
+        assert wait_until_not_well(session).find("routing-daemon-down")
+        wait_for(lambda: Verdict(session).find("routing-daemon-down").is_alarm, "the alarm")
         assert "bird is stopped" in find_text() and Verdict(session).status == "warning"
         bird.kill()
         bird.wait()
