@@ -1,11 +1,13 @@
 """Checked sorry servers in a real kernel, under a client."""
 
+import pathlib
+import re
 import subprocess
 
 import pytest
 
 from cli import noria
-from health import HASTY, check, health
+from health import HASTY, QUICK, Listener, check, health
 from netconf import real, server, servers, stays, wait_for
 from test_health_traffic import HTTP, weights
 from test_traffic import CLEANUP, HANDLER, Traffic, fetch, set_up_network
@@ -144,6 +146,34 @@ def test_checked_sorry_servers_all_serve_if_none_is_up(webs, daemon):
     reaches(FIRST, SECOND)
     configure(daemon, HTTP + CHECKED + "<on-failure>inhibit</on-failure>")
     reaches(FIRST, quiet=[SECOND, MAIN])
+
+
+def test_checked_sorry_servers_with_ipv6_udp_and_mh(daemon):
+    main, first, second = (Listener(address="::1") for _ in range(3))
+
+    def serve(*listeners):
+        def read_ports():
+            table = pathlib.Path("/proc/net/ip_vs").read_text()
+            return {int(port, 16) for port in re.findall(r"-> \[\S+\]:(\w{4})\s+\S+\s+1", table)}
+        ports = {listener.port for listener in listeners}
+        wait_for(lambda: read_ports() == ports, f"the ports {ports}")
+
+    spares = "".join(f"<sorry-server><address>::1</address><port>{listener.port}</port>"
+                     "</sorry-server>" for listener in (first, second))
+    with daemon.session() as session:
+        session.set(servers(server(
+            "dns", "<protocol>udp</protocol><scheduler>mh</scheduler>"
+            + health(QUICK + check("port") + CHECKED) + real("::1", main.port) + spares,
+            "2001:db8::53", 53)))
+    serve(main)
+    main.close()
+    serve(first, second)
+    first.close()
+    serve(second)
+    first.open()
+    serve(first, second)
+    main.open()
+    serve(main)
 
 
 def test_checked_sorry_servers_still_fail_open(webs, daemon):
