@@ -66,7 +66,8 @@ static const struct condition_kind kinds[] = {
     [LINK_DOWN] =
         {"noria-device-group:group-link-down", "link down", .severity = ALARM_MINOR, .alarm = true,
          .delay = 5, .wait = WAIT_HIDDEN,
-         .advice = "The ring uses another link. 'noria show device-group/status' shows all links."},
+         .advice = "The ring needs one working link. 'noria show device-group/status' shows all "
+                   "links."},
     [LINK_MTU] = {"noria-device-group:group-link-mtu", "wrong MTU", .severity = ALARM_MAJOR,
                   .alarm = true},
     [CLONED] = {"noria-device-group:group-member-cloned", "cloned", .severity = ALARM_CRITICAL,
