@@ -18,7 +18,7 @@ struct candidate {
     struct private_candidates *privates;
     struct transactions_follower follower;
     uv_mutex_t committing; /* Held throughout a commit. Lock it before the other mutexes. */
-    uv_mutex_t editing;    /* Held throughout an edit. It guards the next four fields. */
+    uv_mutex_t editing;    /* Held throughout an edit. It guards the next five fields. */
     bool whole;            /* The current edit replaces the whole configuration. */
     /*
      * A reference to the edited snapshot that is being committed, or NULL. While it is set, new
@@ -26,6 +26,7 @@ struct candidate {
      * configuration includes the commit yet.
      */
     struct snapshot *in_commit;
+    const struct candidate_edits *committer; /* Identifies the commit that has taken the edits. */
     struct candidate_edits saved;
     size_t saved_editors;
     uv_mutex_t lock; /* Guards the remaining fields. To change `edits`, hold `editing` too. */
@@ -426,12 +427,41 @@ void candidate_revert(struct candidate *candidate)
 
 /* Commits. */
 
+/* Call it with `editing` held. */
+static void take_edits(struct candidate *candidate, struct candidate_edits *edits)
+{
+    candidate_edits_clear(edits);
+    candidate_get(candidate, edits);
+    forget_commit(candidate);
+    candidate->in_commit = edits->edited ? snapshot_ref(edits->edited) : NULL;
+    candidate->committer = edits;
+}
+
+void candidate_reserve_commit(struct candidate *candidate, struct candidate_edits *edits)
+{
+    uv_mutex_lock(&candidate->editing);
+    if (!candidate->committer)
+        take_edits(candidate, edits);
+    uv_mutex_unlock(&candidate->editing);
+}
+
+void candidate_withdraw_commit(struct candidate *candidate, struct candidate_edits *edits)
+{
+    uv_mutex_lock(&candidate->editing);
+    if (candidate->committer == edits) {
+        forget_commit(candidate);
+        candidate->committer = NULL;
+    }
+    uv_mutex_unlock(&candidate->editing);
+    candidate_edits_clear(edits);
+}
+
 void candidate_begin_commit(struct candidate *candidate, struct candidate_edits *edits)
 {
     uv_mutex_lock(&candidate->committing);
     uv_mutex_lock(&candidate->editing);
-    candidate_get(candidate, edits);
-    candidate->in_commit = edits->edited ? snapshot_ref(edits->edited) : NULL;
+    if (candidate->committer != edits)
+        take_edits(candidate, edits);
     uv_mutex_unlock(&candidate->editing);
 }
 
@@ -449,6 +479,7 @@ void candidate_end_commit(struct candidate *candidate, bool committed)
         replace(candidate, rest, NULL);
     }
     forget_commit(candidate);
+    candidate->committer = NULL;
     uv_mutex_unlock(&candidate->editing);
     uv_mutex_unlock(&candidate->committing);
 }

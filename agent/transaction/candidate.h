@@ -161,8 +161,19 @@ bool candidate_has_other_editor(struct candidate *candidate, const char *user);
 void candidate_get(struct candidate *candidate, struct candidate_edits *edits);
 
 /**
- * Begin a commit, and get the edits as candidate_get() does. Other commits wait until
- * candidate_end_commit(), but edits do not.
+ * Take the present edits for a commit that may have to wait, so that it includes no later ones.
+ * This does nothing while another commit has taken the edits, and it holds no other commit up.
+ * Follow it with candidate_begin_commit() or candidate_withdraw_commit().
+ * @param edits Zeroed. Its address identifies the commit.
+ */
+void candidate_reserve_commit(struct candidate *candidate, struct candidate_edits *edits);
+
+/** Give up a commit that has not begun, and release `edits`. The candidate keeps its edits. */
+void candidate_withdraw_commit(struct candidate *candidate, struct candidate_edits *edits);
+
+/**
+ * Begin a commit. Other commits wait until candidate_end_commit(), but edits do not.
+ * @param edits Zeroed, or reserved. Unless the reservation still holds, it gets the present edits.
  */
 void candidate_begin_commit(struct candidate *candidate, struct candidate_edits *edits);
 

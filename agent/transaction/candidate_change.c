@@ -148,11 +148,16 @@ enum outcome datastore_commit(struct agent *agent, const struct origin *origin,
         outcome = private_candidate_check_aware(agent, session, err);
     else if (outcome == DONE)
         outcome = locks_check(agent->locks, DATASTORE_CANDIDATE, session, err);
-    /* A watched commit keeps the candidate, so wait in its line, and not for that mutex. */
-    if (outcome == DONE && agent->transactions->watcher)
-        outcome = agent->transactions->watcher->await_turn(agent, &commit.origin, terms, err);
     if (outcome != DONE)
         return outcome;
+    candidate_reserve_commit(candidate, &commit.edits);
+    /* A watched commit keeps the candidate, so wait in its line, and not for that mutex. */
+    if (agent->transactions->watcher)
+        outcome = agent->transactions->watcher->await_turn(agent, &commit.origin, terms, err);
+    if (outcome != DONE) {
+        candidate_withdraw_commit(candidate, &commit.edits);
+        return outcome;
+    }
     /*
      * Commit even a candidate without edits, because that may confirm a pending confirmed commit.
      */
