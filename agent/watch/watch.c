@@ -89,13 +89,12 @@ static enum ending observe(struct agent *agent, struct watch_trial *trial)
             return ENDING_AGENT_STOPS;
         if (!evidence->pending)
             return ENDING_TAKEN_BACK;
-        const bool is_last = evidence->haste >= HASTE_ENDS_WATCH;
-        step = watch_judge(trial, evidence, is_last ? WATCH_LIMIT_MS : now - began);
+        step = watch_judge(trial, evidence, now - began);
         if (step == DECISION_GO_BACK)
             return ENDING_HARM;
         if (asks || step != DECISION_DONE)
             asked = step == DECISION_DONE ? now : 0;
-        if (is_last)
+        if (evidence->haste >= HASTE_ENDS_WATCH)
             return keep_unseen(trial, "the rest, since a commit without a watch has come");
         if (asked && evidence->fresh)
             return ENDING_KEEP;
