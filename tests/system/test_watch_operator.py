@@ -177,6 +177,28 @@ def test_watch_keeps_the_order_of_the_waiting_requests(node):
     assert "not seen" in node.log()
 
 
+@pytest.mark.sanitized
+@pytest.mark.threads
+def test_watch_adds_no_later_edit_to_a_commit_that_waits(node):
+    with concurrent.futures.ThreadPoolExecutor() as pool, node.session() as waiting:
+        pool.submit(cli.noria, node, "--private", "configure", text="set virtual-server slow "
+                    "health check page timeout 60 http url /\ncommit --watch\n")
+        wait_for(lambda: "<watched>" in node.state_of_commit(), "the watch")
+        waiting.edit(servers(server("web", real("10.0.0.1", 80, "<weight>9</weight>"))))
+        with node.session() as gone:
+            gone.request("<commit/>")
+            time.sleep(0.3)
+        time.sleep(0.3)
+        waiting.request("<commit/>")
+        time.sleep(0.3)
+        node.do("set virtual-server web description half-done")
+        node.do("commit --cancel")
+        waiting.reply()
+    assert node.weight() == "9" and "half-done" not in node.do("config")
+    rest = node.do("compare")
+    assert "half-done" in rest and "weight" not in rest and "page" not in rest
+
+
 def test_watch_ends_at_the_limit_of_a_confirmed_commit(node):
     began = time.monotonic()
     with node.watching("<confirmed/><confirm-timeout>2</confirm-timeout>") as watched:
@@ -225,6 +247,24 @@ def test_watch_ends_by_the_operator_of_another_member(pair):
             assert (error.result(SOON) is None) == is_kept
         assert ("test -d" in alpha.do("config")) == is_kept
     assert "not seen: " in bravo.do("history", COLUMNS="400")
+
+
+def test_watch_that_is_ended_takes_no_election_for_harm(pair):
+    alpha, bravo = pair
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        error = pool.submit(commit, alpha, "set vrrp instance web vrid 15 advertise-interval 2s")
+        wait_for(lambda: is_on_trial(bravo), "the trial")
+        wait_for(lambda: "unserved" in alpha.noria("group").out, "the election")
+        bravo.do("commit", "--no-watch")
+        assert error.result(SOON) is None
+    assert "virtual-router-id 15" in alpha.do("config")
+
+
+def test_watch_leaves_a_playbook_the_time_to_confirm(pair):
+    alpha, _ = pair
+    Play(alpha).apply("virtual-servers: {virtual-server: [{name: web, forwarding-method: tun}]}",
+                      watched=True, confirm=24, watch=12, status="warning")
+    assert "forwarding-method tun" in alpha.do("config") and not is_on_trial(alpha)
 
 
 def test_watch_of_a_playbook_is_cancelled_in_spite_of_its_lock(pair):

@@ -24,6 +24,8 @@ options:
       - Make a confirmed commit with this time limit in seconds; 0 makes a plain commit.
       - The task confirms it if a new login works and the status of each member stays good.
         Otherwise the task takes it back, and fails. If Ansible dies, the node takes it back.
+      - The limit includes the agent's own watch (I(watched)). After a long one, the task watches
+        only for the time that remains.
     type: int
     default: 0
   watch:

@@ -242,10 +242,11 @@ class Change:
         if terms.status != "critical":
             with group.everybody(self.session) as members:
                 known = group.node_status(members).faults
+        sent = time.monotonic()
         self.session.call(f"<commit><confirmed/><confirm-timeout>{terms.confirm}</confirm-timeout>"
                           f"{inputs}</commit>")
         try:
-            self.judge(known)
+            self.judge(known, time.monotonic() - sent)
             self.session.call("<commit/>")
         except Failure as failure:
             outcome = f"goes back within {terms.confirm} s"
@@ -263,10 +264,13 @@ class Change:
                 if group.node_status(members, known).is_within(self.terms.status):
                     break
 
-    def judge(self, known: group.Faults | None) -> None:
-        """Raise Failure unless a confirmed commit is to stay. The known faults are older."""
+    def judge(self, known: group.Faults | None, spent: float) -> None:
+        """Raise Failure unless a confirmed commit is to stay. The known faults are older.
+
+        The agent's own watch has spent some seconds of 'confirm'. The url needs the last quarter.
+        """
         terms, began = self.terms, time.monotonic()
-        limit = terms.confirm / 2
+        limit = min(terms.confirm / 2, terms.confirm * 3 / 4 - spent)
         with self.session.another() as fresh, group.everybody(fresh) as members:
             for _ in ticks(limit if terms.status != "critical" else 0):
                 found = group.node_status(members, known)
