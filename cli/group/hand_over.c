@@ -176,6 +176,21 @@ static void print_masters(const struct lyd_node *status, const char *member)
                 terminal_print(PLAIN, "%s: %s is master.\n", data_text(service, "name"), member);
 }
 
+static enum status tell_unserved(void)
+{
+    terminal_error("clients are unserved: 'noria group' says why");
+    return STATUS_WARNING;
+}
+
+/* A move keeps its last value of `unserved`, so ask the services whether that still holds. */
+static bool is_still_unserved(const struct look *look)
+{
+    bool is_down = false;
+    DATA_FOR(look->status, "service", service)
+        is_down |= data_is(service, "state", "unserved") || data_is(service, "state", "failing");
+    return is_down && data_find(look->move, "unserved");
+}
+
 /* A take-back also ends the orders of 'noria fail-over' and 'noria drain --director'. */
 static enum status take_back(struct session *session, const struct duty_request *request)
 {
@@ -193,8 +208,10 @@ static enum status take_back(struct session *session, const struct duty_request 
     status = look_worse(status, director_resume_all(session, request->force, &found));
     if (!off_duty && !found)
         terminal_print(PLAIN, "%s has handed nothing over.\n", request->member);
-    if (status != STATUS_WELL || (!off_duty && !found))
+    if (status != STATUS_WELL)
         return status;
+    if (!off_duty && !found)
+        return is_still_unserved(&look) ? tell_unserved() : STATUS_WELL;
     wait_for_move(session, request, &look);
     status = check_outcome(request, &look);
     if (status != STATUS_WELL)
@@ -205,10 +222,7 @@ static enum status take_back(struct session *session, const struct duty_request 
         terminal_print(look.moving ? WARNING : PLAIN, "Not all is back yet. %sWhat remains: %s.\n",
                        look.moving ? "The take-back is not done yet, and goes on. " : "",
                        text_string(&look.remaining));
-    if (!data_find(look.move, "unserved"))
-        return STATUS_WELL;
-    terminal_error("clients are unserved: 'noria group' says why");
-    return STATUS_WARNING;
+    return data_find(look.move, "unserved") ? tell_unserved() : STATUS_WELL;
 }
 
 static enum status move(const struct session *session, const struct duty_request *request)

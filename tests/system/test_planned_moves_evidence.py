@@ -207,9 +207,14 @@ def test_the_next_maintenance_waits_while_a_take_back_leaves_clients_unserved(pa
     alpha.stop_service()
     wait_for(lambda: "quorum-lost" in alpha.alarms(), "the outage", pause=0.2)
     assert by_netconf(bravo, MAINTENANCE, force=True) is None
-    assert "clients are unserved" in refusal(bravo, "group", "take-back")
+    for _ in range(2):  # A second try is no success either.
+        assert "clients are unserved" in refusal(bravo, "group", "take-back")
     assert by_netconf(bravo, MAINTENANCE, force=True) is None
-    assert "clients are unserved" in (by_collection(bravo, TAKE_BACK) or "a success")
+    for _ in range(2):
+        assert "clients are unserved" in (by_collection(bravo, TAKE_BACK) or "a success")
+    for member in pair:
+        member.start_service()
+    wait_for(lambda: bravo.noria("group", "take-back").status == 0, "the repair", pause=0.5)
 
 
 def test_the_only_ready_member_stays_while_the_script_of_the_master_fails(pair):

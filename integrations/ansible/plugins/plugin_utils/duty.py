@@ -3,12 +3,20 @@
 from __future__ import annotations
 
 from typing import Any
+from xml.etree.ElementTree import Element
 
 from . import group
 from .session import Failure, Session, action, leaves, noria, patiently, ticks
 
 READY_SECONDS = 15  # for a taker that is not ready yet
 TAKE_OVER_SECONDS = 5  # the least time that a move gets
+
+
+def is_still_unserved(status: Element) -> bool:
+    """Whether the last move is a take-back that left clients unserved, and a service is down."""
+    states = {each.text for each in status.iterfind("service/state")}
+    return (status.findtext("move/kind") == "take-back" and bool(status.findtext("move/unserved"))
+            and bool(states & {"unserved", "failing"}))
 
 
 def wait_for_move(session: Session, name: str, options: dict[str, Any]) -> list[str]:
@@ -81,7 +89,7 @@ def change(session: Session, options: dict[str, Any], check: bool) -> dict[str, 
             patiently(lambda: session.call(request), options["timeout"])
     elif changed:
         patiently(lambda: session.call(begin(options, check)), READY_SECONDS)
-    waits = not check and (changed or wanted != "in-service")
+    waits = not check and (changed or wanted != "in-service" or is_still_unserved(before))
     remaining = wait_for_move(session, name, options) if waits else []
     now = group.status(session)
     return {"changed": changed, "member": name, "duty": now.findtext("duty"),
