@@ -96,6 +96,7 @@ def configuration(daemon, http_port, target_port):
                     if (found := re.search(r"noria-health:check/noria-health:([\w-]+)", path))})
     checks = health("".join(check(kind, login(kind), "<delay-loop>0.5</delay-loop>")
                             for kind in kinds))
+    sorry = f"<sorry-server><address>127.0.0.2</address><port>9</port>{checks}</sorry-server>"
     services = "".join(f"<service><name>{kind}</name><unit>{kind}</unit><check><port>9</port>"
                        f"{login(kind)}</check></service>" for kind in kinds)
     users = "".join(f"<user><name>{name}</name><password>{HASH}</password></user>"
@@ -110,7 +111,7 @@ def configuration(daemon, http_port, target_port):
     return (daemon.default_configuration(users).replace("</snmp-agent>", managers + "</snmp-agent>")
             + f'<metrics xmlns="{METRICS}"><openmetrics><enabled>true</enabled><port>{http_port}'
             f"</port><token>{WORD}-token</token></openmetrics></metrics>"
-            + servers(server("web", checks + real("127.0.0.1", 9, checks), "192.0.2.1", 80))
+            + servers(server("web", checks + real("127.0.0.1", 9, checks) + sorry, "192.0.2.1", 80))
             + volumes(resource(net=shared, more=services))
             + vrrp(instance(more=authentication, interface="lo", interval=100))
             + storage("<lock-manager><fencing>agent</fencing><fence-agent>/bin/true</fence-agent>"
