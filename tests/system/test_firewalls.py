@@ -183,6 +183,7 @@ def test_a_director_that_drops_all_replies_raises_an_alarm_and_can_be_drained(tm
         assert ecmp.count_lost(network.connect(12)) == 0
 
         ecmp.shell(bravo.node, "nft delete table ip own")
+        wait_for(lambda: "replies-missing" not in bravo.alarms(), "the alarm's end", 180, 2)
         bravo.do("group", "take-back")
         wait_for(lambda: network.hops() == {"alpha", "bravo"}, "bravo's return", 300, 2)
         connections = network.connect(20)
