@@ -1,5 +1,6 @@
 """Alarms of a real cluster: each comes, and clears when its cause has gone."""
 
+import contextlib
 import signal
 import time
 
@@ -80,8 +81,8 @@ def test_what_is_wrong_in_the_cluster_is_an_alarm(cluster, agent):
     expected = {("fencing-unavailable", ""), ("nodes-differ", "node-9"),
                 ("resource-unmanaged", "idle"), ("resource-stopped", "lost"),
                 ("resource-blocked", "stuck"), ("key-exposed", "")}
-    for alarm in expected:
-        wait_for(lambda: alarm in alarms(agent), f"the alarm {alarm}")
+    with contextlib.suppress(AssertionError):  # The next line names what is missing.
+        wait_for(lambda: expected <= alarms(agent), "the alarms")
     assert expected <= alarms(agent)
     order(agent, "maintenance", node="node-1", content="<wait>0</wait>")
     wait_for(lambda: ("node-inactive", "node-1") in alarms(agent), "the alarm of the node")
