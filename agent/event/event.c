@@ -84,6 +84,7 @@ struct event_replay {
     uint64_t end;                     /* the first event that is not to be read */
     uint64_t last;                    /* the last one that was, or is missing */
     int64_t start;                    /* older events are skipped */
+    json_t *skipped;                  /* its keys are the skipped types of alarms; may be NULL */
 };
 
 /* Events. */
@@ -489,12 +490,23 @@ struct event_replay *event_replay_new(const struct event_subscriber *subscriber)
     return replay;
 }
 
-void event_replay_narrow(struct event_replay *replay, int64_t start, size_t last)
+/* The agent itself has printed the XML, so a search is exact, and far quicker than a parser. */
+static bool is_wanted(const void *arg, const char *text, size_t length)
+{
+    static const char tag[] = "</alarm-type-id>";
+    const struct event_replay *replay = arg;
+    const char *end = replay->skipped ? memmem(text, length, tag, strlen(tag)) : NULL;
+    const char *colon = end ? memrchr(text, ':', (size_t)(end - text)) : NULL;
+    return !colon || !json_object_getn(replay->skipped, colon + 1, (size_t)(end - colon - 1));
+}
+
+void event_replay_narrow(struct event_replay *replay, int64_t start, size_t last, json_t *skipped)
 {
     replay->start = start;
+    replay->skipped = json_incref(skipped);
     for (size_t i = 0; last && i < LOGS; i++)
         if (replay->readers[i])
-            replay_reader_keep_last(replay->readers[i], last);
+            replay_reader_keep_last(replay->readers[i], last, is_wanted, replay);
 }
 
 /*
@@ -553,7 +565,7 @@ bool event_replay_next(struct event_replay *replay, struct event **event, uint64
     *lost = 0;
     while (next_record(replay, &record) && record.number < replay->end) {
         replay->last = record.number;
-        if (record.time >= replay->start &&
+        if (record.time >= replay->start && is_wanted(replay, record.xml, strlen(record.xml)) &&
             !restore(replay->events->agent->schema->ctx, &record, event))
             *lost = 1;
         if (*event || *lost)
@@ -572,6 +584,7 @@ void event_replay_free(struct event_replay *replay)
         return;
     for (size_t i = 0; i < LOGS; i++)
         replay_reader_free(replay->readers[i]);
+    json_decref(replay->skipped);
     free(replay);
 }
 

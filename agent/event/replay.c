@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -489,30 +490,28 @@ bool replay_next(struct replay_reader *reader, struct replay_record *record)
     return read_payload(payload, record);
 }
 
-/* How many whole records a segment has; none if it cannot be read. */
-static size_t count_records(int folder_fd, uint64_t first)
-{
-    size_t size, length, count = 0;
-    AUTO_FREE char *data = read_segment(folder_fd, first, &size);
-    for (size_t at = 0; data && record_check((unsigned char *)data + at, size - at, &length);
-         count++)
-        at += RECORD_HEADER_SIZE + length;
-    return count;
-}
-
-void replay_reader_keep_last(struct replay_reader *reader, size_t count)
+void replay_reader_keep_last(struct replay_reader *reader, size_t count, replay_counts *counts,
+                             const void *arg)
 {
     AUTO_FREE uint64_t *numbers = NULL;
-    size_t left, found = 0;
-    struct replay_record record;
+    AUTO_FREE size_t *starts = NULL; /* of the counted records in the segment */
+    size_t left, room = 0, length;
     if (!list_segments(reader->folder_fd, &numbers, &left))
         return;
-    while (left && found < count) {
+    while (left && count) {
+        size_t found = 0;
         reader->segment = numbers[--left] - 1;
-        found += count_records(reader->folder_fd, numbers[left]);
+        if (!next_segment(reader))
+            return;
+        const unsigned char *data = (unsigned char *)reader->data;
+        for (size_t at = 0; record_check(data + at, reader->size - at, &length);
+             at += RECORD_HEADER_SIZE + length)
+            if (counts(arg, reader->data + at + RECORD_HEADER_SIZE, length))
+                ARRAY_APPEND(starts, found, room, at);
+        reader->at = found > count ? starts[found - count] : 0;
+        reader->kept = reader->data[reader->at];
+        count -= MIN(found, count);
     }
-    while (found-- > count)
-        replay_next(reader, &record);
 }
 
 bool replay_failed(const struct replay_reader *reader)

@@ -75,8 +75,15 @@ enum outcome replay_sync(struct replay *replay, struct error *err);
  */
 struct replay_reader *replay_reader_new(const struct replay *replay);
 
-/** Make a new reader start `count` events before the end, or at the oldest if there are fewer. */
-void replay_reader_keep_last(struct replay_reader *reader, size_t count);
+/** Whether a stored event counts. The text ends with the event's XML, and lacks a final NUL. */
+typedef bool replay_counts(const void *arg, const char *text, size_t length);
+
+/**
+ * Make a new reader start `count` events before the end, or at the oldest if there are fewer. Only
+ * the events that `counts` accepts are counted.
+ */
+void replay_reader_keep_last(struct replay_reader *reader, size_t count, replay_counts *counts,
+                             const void *arg);
 
 /**
  * Read the next event.

@@ -29,6 +29,8 @@
 /* The parameter that replays only the newest events. An agent of 0.7.0 lacks it. */
 #define REPLAY_LAST "/notifications:create-subscription/noria-agent:replay-last"
 
+#define XMLNS_AGENT "xmlns=\"urn:noria:yang:noria-agent\""
+
 /* Beyond so many events, the whole log is replayed. */
 #define TAIL_MAX 10000
 
@@ -227,7 +229,9 @@ static enum status replay(struct session *session, struct choice *choice, const 
     format_element(out, "startTime", start);
     format_element(out, "stopTime", follow ? NULL : clock_text(clock_now(), now));
     if (tail)
-        fprintf(out, "<replay-last xmlns=\"urn:noria:yang:noria-agent\">%zu</replay-last>", tail);
+        fprintf(out, "<replay-last " XMLNS_AGENT ">%zu</replay-last>", tail);
+    for (size_t i = 0; tail && !terminal.json && sentence_repeated_alarms[i]; i++)
+        format_element(out, "replay-without-alarm " XMLNS_AGENT, sentence_repeated_alarms[i]);
     fputs("</create-subscription>", out);
     AUTO_FREE char *xml = capture_end(&request);
     if (session_call(session, xml, NULL, &err) != DONE)

@@ -340,6 +340,9 @@ char *sentence_of_event(const struct lyd_node *event, bool whole)
     return capture_end(&sentence);
 }
 
+const char *const sentence_repeated_alarms[] = {"real-server-down", "sorry-server-down",
+                                                "quorum-lost", NULL};
+
 bool sentence_is_noise(const struct lyd_node *event)
 {
     const char *name = LYD_NAME(event), *alarm = data_identity(event, "alarm-type-id");
@@ -351,6 +354,5 @@ bool sentence_is_noise(const struct lyd_node *event)
     if (!strcmp(name, "backend-status-change"))
         return !data_is(event, "name", "access");
     return starts_with(name, "netconf-session-") || !strcmp(name, "vrrp-new-master") ||
-           data_is(event, "event", "waiting") || !strcmp(alarm, "real-server-down") ||
-           !strcmp(alarm, "sorry-server-down") || !strcmp(alarm, "quorum-lost");
+           data_is(event, "event", "waiting") || string_is_listed(alarm, sentence_repeated_alarms);
 }

@@ -23,6 +23,9 @@ char *sentence_of_event(const struct lyd_node *event, bool whole);
  */
 const char *sentence_former_name(const struct lyd_node *event, const char *name);
 
+/** The types of alarms whose notifications repeat another event. The list ends with NULL. */
+extern const char *const sentence_repeated_alarms[];
+
 /**
  * Return whether an event is of no interest to people: it is about a session, or it repeats what
  * another event reports.

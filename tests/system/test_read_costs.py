@@ -166,3 +166,26 @@ def test_the_last_events_come_from_the_end_of_the_log(daemon_factory):
         replayed = "".join(session.receive() for _ in range(7))
         assert re.findall(r">n(\d+)<", replayed) == ["4997", "4998", "4999"]
         assert "replayComplete" in replayed
+
+
+def test_the_last_events_are_found_behind_many_cleared_alarms(daemon_factory):
+    daemon = daemon_factory(null="all")
+    checks = health("<retry>0</retry><warmup>1</warmup>" + check("port"))
+    with daemon.session() as session:
+        def sent() -> int:
+            return int(session.get("netconf-state/statistics/out-notifications")[0])
+
+        def count_alarms() -> int:
+            return session.get("alarms/alarm-list/alarm/is-cleared").count("false")
+
+        reals = "".join(real(f"127.1.{n // 250}.{n % 250 + 1}", 1) for n in range(600))
+        session.set(servers(server("web", checks + reals, "192.0.2.1", 80)))
+        wait_for(lambda: count_alarms() >= 600, "the alarms")
+        assert cli.noria(daemon, "delete", "virtual-server", "web").status == 0
+        assert cli.noria(daemon, "commit").status == 0
+        wait_for(lambda: not count_alarms(), "their end")
+        before = sent()
+        last = cli.noria(daemon, "log", "-n", "10").lines
+        assert sent() - before < 500
+    assert last == cli.noria(daemon, "log").lines[-10:]
+    assert "real-server-down" in cli.noria(daemon, "--json", "log", "-n", "10").out

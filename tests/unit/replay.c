@@ -222,6 +222,12 @@ static void it_is_bounded(void **state)
     }
 }
 
+/* Count an event if its number is a multiple of *arg. */
+static bool is_multiple(const void *arg, const char *text, size_t length)
+{
+    return strtoul(text + strlen("event "), NULL, 10) % *(const size_t *)arg == 0;
+}
+
 /* The last events lie in one segment or in several, or the log has fewer. */
 static void a_reader_keeps_to_the_last_events(void **state)
 {
@@ -229,15 +235,21 @@ static void a_reader_keeps_to_the_last_events(void **state)
     struct replay_record record;
     struct replay *replay = open_log(&limits);
     write_events(replay, 1, 35);
-    for (size_t wanted = 1; wanted < 40; wanted++) {
-        struct replay_reader *reader = replay_reader_new(replay);
-        uint64_t next = wanted < 35 ? 36 - wanted : 1;
-        replay_reader_keep_last(reader, wanted);
-        while (replay_next(reader, &record))
-            assert_int_equal(record.number, next++);
-        assert_int_equal(next, 36);
-        replay_reader_free(reader);
-    }
+    for (size_t step = 1; step <= 7; step += 6)
+        for (size_t wanted = 1; wanted < 40; wanted++) {
+            struct replay_reader *reader = replay_reader_new(replay);
+            replay_reader_keep_last(reader, wanted, is_multiple, &step);
+            size_t counted = 0;
+            uint64_t last = 0;
+            while (replay_next(reader, &record)) {
+                assert_true(!last || record.number == last + 1);
+                last = record.number;
+                counted += last % step == 0;
+            }
+            assert_int_equal(last, 35);
+            assert_int_equal(counted, wanted < 35 / step ? wanted : 35 / step);
+            replay_reader_free(reader);
+        }
     replay_close(replay);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/entry.h"
 #include "agent/event/notices.h"
 #include "agent/netconf/operations/rpc.h"
 #include "agent/netconf/operations/subscription.h"
@@ -59,10 +60,21 @@ static enum outcome read_filter(struct rpc *rpc, struct filter *filter)
     return outcome;
 }
 
+/* Return a new object whose keys are the types of alarms to leave out, or NULL for none. */
+static json_t *read_skipped(const struct rpc *rpc)
+{
+    const struct lyd_node *first = rpc_parameter(rpc, "replay-without-alarm");
+    json_t *types = first ? json_object() : NULL;
+    for (const struct lyd_node *type = first; type; type = next_of_name(type))
+        json_object_set_new(types, lyd_get_value(type), json_true());
+    return types;
+}
+
 enum outcome rpc_create_subscription(struct rpc *rpc)
 {
-    struct subscription_terms terms = {.last =
-                                           strtoul(rpc_value(rpc, "replay-last", "0"), NULL, 10)};
+    json_auto_t *skipped = read_skipped(rpc);
+    struct subscription_terms terms = {
+        .last = strtoul(rpc_value(rpc, "replay-last", "0"), NULL, 10), .skipped = skipped};
     const char *stream = rpc_value(rpc, "stream", "NETCONF");
     if (strcmp(stream, "NETCONF") != 0)
         return rpc_refuse(rpc, TAG_INVALID_VALUE, "stream",

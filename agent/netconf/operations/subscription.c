@@ -37,7 +37,7 @@ enum outcome subscription_begin(struct session *session, struct subscription_ter
     if (terms->replay)
         subscription->past = event_replay_new(subscription->live);
     if (subscription->past)
-        event_replay_narrow(subscription->past, terms->start, terms->last);
+        event_replay_narrow(subscription->past, terms->start, terms->last, terms->skipped);
     if (subscription->past || !terms->replay)
         return DONE;
     subscription_end(session);

@@ -7,17 +7,20 @@
 #ifndef NORIA_NETCONF_SUBSCRIPTION_H
 #define NORIA_NETCONF_SUBSCRIPTION_H
 
+#include <jansson.h>
+
 #include "agent/netconf/internal.h"
 #include "agent/rpc/selection/filter.h"
 
 /** The parameters of a subscription. */
 struct subscription_terms {
     struct filter filter;
-    bool replay;   /**< Replay past events too. */
-    int64_t start; /**< The start of the replay, in nanoseconds since 1970 UTC. */
-    size_t last;   /**< Replay only so many of the newest events. 0 means all. */
-    bool stops;    /**< The subscription has a stop time. */
-    int64_t stop;  /**< The stop time, in nanoseconds since 1970 UTC. */
+    bool replay;     /**< Replay past events too. */
+    int64_t start;   /**< The start of the replay, in nanoseconds since 1970 UTC. */
+    size_t last;     /**< Replay only so many of the newest events. 0 means all. */
+    json_t *skipped; /**< See event_replay_narrow(). Borrowed until the subscription has begun. */
+    bool stops;      /**< The subscription has a stop time. */
+    int64_t stop;    /**< The stop time, in nanoseconds since 1970 UTC. */
 };
 
 /**
