@@ -21,6 +21,7 @@ struct services_move {
     struct backend_call *outer;
     void (*decide)(void *call);
     int64_t deadline;
+    json_t *instances; /* See services_list_moved(). Holds one reference. */
     struct services_move *next;
 };
 
@@ -36,6 +37,8 @@ static void renew_claim(struct services *services)
     admission->stage = admission->moves ? CLAIM_SENT : CLAIM_NONE;
     services_tell(services, REPORT_AT(REPORT_CLAIM),
                   json_integer(admission->moves ? ++admission->claim : 0));
+    services_tell(services, REPORT_AT(REPORT_CLAIMED),
+                  admission->moves ? json_incref(admission->moves->instances) : NULL);
 }
 
 static void end_move(struct backend_call *call, enum outcome outcome)
@@ -50,6 +53,7 @@ static void end_move(struct backend_call *call, enum outcome outcome)
         renew_claim(services);
     error_move(&move->outer->error, &call->error);
     call_done(move->outer, outcome);
+    json_decref(move->instances);
     free(move);
 }
 
@@ -109,7 +113,7 @@ void services_admit_moves(struct services *services)
     readiness_refresh(services->agent, admission->moves->decide, &admission->moves->call);
 }
 
-void move_await_turn(struct backend_call *call, void (*decide)(void *call))
+void move_await_turn(struct backend_call *call, const json_t *instances, void (*decide)(void *call))
 {
     struct services *services = call->backend->agent->services;
     if (move_is_forced(call) || leaf_flag(call->request, "dry-run")) {
@@ -120,7 +124,9 @@ void move_await_turn(struct backend_call *call, void (*decide)(void *call))
     while (*last)
         last = &(*last)->next;
     *last = xmalloc(sizeof(**last));
-    **last = (struct services_move){*call, call, decide, milliseconds_now() + WAIT_MS, NULL};
+    **last = (struct services_move){
+        *call, call, decide, milliseconds_now() + WAIT_MS, services_list_moved(services, instances),
+        NULL};
     (*last)->call.done = end_move;
     if (services->admission.stage == CLAIM_NONE)
         renew_claim(services);

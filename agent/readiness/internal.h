@@ -14,6 +14,7 @@
 #include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
 #include "base/hash_table.h"
+#include "base/ip_index.h"
 
 /** How long the members may need to exchange their reports when an agent restarts. */
 #define MEETING_MS 15000
@@ -164,6 +165,29 @@ json_int_t services_ask(struct services *services);
 
 /** Begin to answer a new question of this node or of another member. */
 void services_take_question(struct services *services);
+
+/* Functions of question.c. */
+
+/** The virtual servers whose checks a question repeats. */
+struct question_scope {
+    const struct reports *reports; /**< Borrowed. */
+    struct faults down;            /**< Those that are down on some member. */
+    /** Some member checks a request for a move, or asks whether its move is done. */
+    bool decides_move;
+    bool all;              /**< Such a move is not limited to VRRP instances. */
+    struct ip_index moved; /**< The addresses of the instances that those moves name. */
+    struct pool pool;
+};
+
+/** Find the scope of the open question. Free it with question_scope_clear(). */
+void question_scope_find(const struct services *services, struct question_scope *scope);
+void question_scope_clear(struct question_scope *scope);
+
+/**
+ * Return a new array with the names of some VRRP instances, and of the rest of their sync groups.
+ * @param instances Its keys are the names. NULL gives an empty array, which means any service.
+ */
+json_t *services_list_moved(const struct services *services, const json_t *instances);
 
 /* Functions of exchange.c. */
 

@@ -160,7 +160,7 @@ static void decide_beginning(void *arg)
 
 static void await_turn(void *call)
 {
-    move_await_turn(call, decide_beginning);
+    move_await_turn(call, NULL, decide_beginning);
 }
 
 /* Sending a large connection table takes seconds, so the members are assessed afterwards. */

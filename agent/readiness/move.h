@@ -94,10 +94,13 @@ void move_run(struct backend_call *call, void (*start)(void *call));
  * Like readiness_refresh(), for a call that may move services away from this node. The call first
  * waits until the group decides no other move, and keeps its turn until it ends. A forced call or a
  * dry run needs no turn.
+ * @param instances Its keys are the VRRP instances to be moved, or NULL for any other move. It is
+ *     borrowed during this function.
  * @param decide Gets the struct backend_call to use from then on, and must end that call. It is not
  *     called if no turn comes within some seconds: the call is refused then.
  */
-void move_await_turn(struct backend_call *call, void (*decide)(void *call));
+void move_await_turn(struct backend_call *call, const json_t *instances,
+                     void (*decide)(void *call));
 
 /** Whether a call overrides the checks, by the input "force" or "confirm". */
 bool move_is_forced(const struct backend_call *call);

@@ -11,9 +11,10 @@
  * FILTER, ["mail"], UNNAMED]}}}
  *
  * The fields up to "draining" are the leaves of the container "move" in the YANG model.
- * "confirming" is true while the members repeat all checks before the move is done. The two recalls
- * and "unheard" exist during an undo (move_recall.c). "arrived" exists once only the drains have
- * remained. "were-down" is READINESS_WERE_DOWN of the maintenance that a take-back ends. "boot" is
+ * "confirming" is true while the members repeat their checks before the move is done. "confirmed"
+ * is then the result of services_list_moved(). The two recalls and "unheard" exist during an undo
+ * (move_recall.c). "arrived" exists once only the drains have remained.
+ * "were-down" is READINESS_WERE_DOWN of the maintenance that a take-back ends. "boot" is
  * orders_read_boot() at the request. "orders" has the orders that the move has changed: the duty
  * under "", and each fail-over under its instance. "services" has a struct moved_service for each
  * service. FILTER is -1 if all faults are excused. A record that 0.6.0 has stored has the
@@ -167,9 +168,6 @@ bool move_recall(struct services *services, int64_t age_ms);
 
 /** Look at the move that is under way, and finish or undo it. Call it at each change. */
 void move_watch(struct services *services);
-
-/** Whether some member checks a request for a move, or asks whether its move is done. */
-bool move_is_deciding(const struct reports *reports);
 
 /* Functions of move_wait.c. */
 

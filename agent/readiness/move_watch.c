@@ -27,16 +27,6 @@ static bool is_confirmed(struct services *services, enum decision_step step)
     return services_have_answered(services, clocks->question);
 }
 
-bool move_is_deciding(const struct reports *reports)
-{
-    for (size_t i = 0; i < reports->count; i++) {
-        const struct report *report = reports->members[i].report;
-        if (report && (report->claim || report->move.confirming))
-            return true;
-    }
-    return false;
-}
-
 static void note_progress(struct services_moves *moves, const struct move_progress *progress)
 {
     static const char *const outages[] = {
@@ -151,8 +141,12 @@ void move_watch(struct services *services)
     }
     /* Before an undo, the members repeat only the checks of virtual servers that are down. */
     const struct move_clocks *clocks = &services->moves.clocks;
-    json_object_set_new(record, "confirming",
-                        json_boolean(clocks->question && clocks->doubted == DECISION_DONE &&
-                                     move_is(record, "state", "moving")));
+    const bool confirming =
+        clocks->question && clocks->doubted == DECISION_DONE && move_is(record, "state", "moving");
+    const json_t *orders = json_object_get(record, "orders");
+    const bool of_member = json_object_get(orders, "") || json_object_get(record, "undoes");
+    json_object_set_new(record, "confirming", json_boolean(confirming));
+    json_object_set_new(record, "confirmed",
+                        services_list_moved(services, confirming && !of_member ? orders : NULL));
     move_publish(services);
 }

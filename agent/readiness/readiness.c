@@ -307,17 +307,6 @@ enum outcome readiness_check_taking(struct agent *agent, enum service_kind kind,
 
 /* What backends report. */
 
-bool readiness_doubts_server(const struct readiness_question *question, const char *server)
-{
-    for (size_t i = 0; i < question->reports->count; i++) {
-        const struct report *report = question->reports->members[i].report;
-        if (report_fitness(report, SERVICE_ROUTE, server).readiness == READINESS_NOT ||
-            report_fitness(report, SERVICE_ADDRESS, server).readiness == READINESS_NOT)
-            return true;
-    }
-    return faults_have(*question->down, server);
-}
-
 bool services_tell(struct services *services, struct report_place place, json_t *value)
 {
     uv_mutex_lock(&services->lock);

@@ -22,10 +22,9 @@
 
 struct agent;
 struct backend_call;
-struct faults;
 struct lyd_node;
 struct order;
-struct reports;
+struct question_scope;
 
 /** One node's state for one service. */
 struct service_state {
@@ -208,13 +207,15 @@ struct readiness_question {
     uint64_t since; /**< Observations must be newer than this time of uv_hrtime(). */
     /** A member is about to begin a planned move, or to call it done. No old result may decide. */
     bool decides_move;
-    /* The next two fields are private to agent/readiness. */
-    const struct reports *reports;
-    const struct faults *down;
+    const struct question_scope *scope; /**< Private to agent/readiness. */
 };
 
-/** Whether some member may have reported that a virtual server is down. */
-bool readiness_doubts_server(const struct readiness_question *question, const char *server);
+/**
+ * Whether a question needs fresh checks of a virtual server. That is so if some member may have
+ * reported it down, or if the move to be decided may take its clients to another member.
+ */
+bool readiness_doubts_server(const struct readiness_question *question,
+                             const struct lyd_node *server);
 
 /** A backend that follows readiness, or on whose observations readiness rests. */
 struct readiness_follower {

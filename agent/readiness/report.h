@@ -82,6 +82,7 @@ struct reported_move {
     const char *kind, *state, *instance, *owner, *reason, *unserved;
     int64_t since;
     struct texts warnings, remaining;
+    struct texts confirmed; /**< The instances that `confirming` is limited to, if any. */
     struct labels recall[SERVICE_KINDS]; /**< The services that an undo wants back. */
 };
 
@@ -112,9 +113,10 @@ struct report {
     struct labels answers;   /**< For each member, the number of its last answered question. */
     struct reported_move move;
     struct reported_watch watch;
-    int64_t claim;      /**< See admission.c. */
-    uint64_t ordered;   /**< See readiness_set_ordered_entries(). */
-    bool cluster_moves; /**< An operator's action waits for cluster resources to move. */
+    int64_t claim;        /**< See admission.c. */
+    struct texts claimed; /**< The instances that the claim is limited to, if any. */
+    uint64_t ordered;     /**< See readiness_set_ordered_entries(). */
+    bool cluster_moves;   /**< An operator's action waits for cluster resources to move. */
     /* The following fields are private to report_format.c. */
     json_t *json;
     struct pool pool, service_pool;

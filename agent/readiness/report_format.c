@@ -199,6 +199,7 @@ static struct reported_move read_move(struct pool *pool, const json_t *move)
         .since = read_number(move, "since"),
         .draining = json_is_true(json_object_get(move, "draining")),
         .confirming = json_is_true(json_object_get(move, "confirming")),
+        .confirmed = read_texts(pool, json_object_get(move, "confirmed")),
         .warnings = read_texts(pool, json_object_get(move, "warning")),
         .remaining = read_texts(pool, json_object_get(move, "remaining")),
         .recall = {[SERVICE_INSTANCE] = read_labels(pool, json_object_get(move, "recall")),
@@ -251,6 +252,7 @@ static void read_fields(struct report *report)
     report->reason = read_text(json_object_get(json, "reason"));
     report->since = read_number(json, "since");
     report->claim = read_number(json, REPORT_CLAIM);
+    report->claimed = read_texts(&report->pool, json_object_get(json, REPORT_CLAIMED));
     report->ordered = (uint64_t)read_number(json, REPORT_ORDERED);
     report->answers = read_labels(&report->pool, json_object_get(json, REPORT_ANSWERS));
     report->remaining = read_labels(&report->pool, json_object_get(json, REPORT_REMAINING));

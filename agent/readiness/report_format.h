@@ -56,6 +56,7 @@
 
 #define REPORT_ANSWERS "answers"
 #define REPORT_CLAIM "claim"
+#define REPORT_CLAIMED "claimed"
 #define REPORT_CLUSTER "cluster"
 #define REPORT_DEAD "dead"
 #define REPORT_ENGINE_EVIDENCE "engine-evidence"

@@ -190,11 +190,10 @@ static void on_assessed(uv_work_t *work, int status)
 /* Have the backends repeat their old observations. Return whether all of them are fresh now. */
 static bool refresh_observations(const struct services *services)
 {
-    CLEANUP(pool_clear) struct pool pool = {0};
-    const struct faults down = reports_join_down(&services->reports, &pool);
-    const struct readiness_question question = {services->assessor.questioned,
-                                                move_is_deciding(&services->reports),
-                                                &services->reports, &down};
+    CLEANUP(question_scope_clear) struct question_scope scope;
+    question_scope_find(services, &scope);
+    const struct readiness_question question = {services->assessor.questioned, scope.decides_move,
+                                                &scope};
     bool fresh = true;
     for (const struct readiness_follower *at = services->followers; at; at = at->next)
         if (at->refresh && !at->refresh(at->arg, &question))

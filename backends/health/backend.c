@@ -46,7 +46,7 @@ static bool confirm_doubted(void *arg, const struct readiness_question *question
     bool fresh = true;
     for (struct health_service *service = NULL;
          (service = hash_table_next(&engine->services, service));)
-        if ((question->decides_move || readiness_doubts_server(question, service->name)) &&
+        if (readiness_doubts_server(question, service->entry->node) &&
             !service_confirm(service, question->since))
             fresh = false;
     return fresh;

@@ -468,8 +468,9 @@ static void fail_over(void *arg)
 
 static void assess_for_fail_over(void *call)
 {
+    json_auto_t *names = list_instances(call);
     if (is_watched(call))
-        move_await_turn(call, fail_over);
+        move_await_turn(call, names, fail_over);
     else
         fail_over(call);
 }

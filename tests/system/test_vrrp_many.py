@@ -147,3 +147,33 @@ def test_a_preview_copies_an_instance_once_for_each_member(members):
     status = pathlib.Path(f"/proc/{alpha.process.pid}/status").read_text(encoding="ascii")
     assert int(re.search(r"VmHWM:\s*(\d+) kB", status)[1]) < 100 << 10
     wait_until_held(alpha, bravo, 500)
+
+
+def test_a_move_repeats_the_checks_of_the_virtual_servers_that_it_takes_along(members):
+    """The instance i1 is in the sync group of i0, and i2 stays."""
+    alpha, bravo = members
+
+    def last_runs():
+        with bravo.session() as session:
+            return session.get("virtual-servers/virtual-server/real-server/health/status/check/"
+                               "last-run")
+
+    def checked_again_by(*command):
+        before = last_runs()
+        alpha.do(*command)
+        return [old != new for old, new in zip(before, last_runs(), strict=True)]
+
+    for member in members:
+        member.start_service()
+    give_instances(alpha, bravo, 3)
+    alpha.commit("set vrrp sync-group both member i0", "set vrrp sync-group both member i1",
+                 *(f"set virtual-server s{n} address {address(n)}:80 real-server 127.0.0.{n + 1}:80"
+                   for n in range(4)),
+                 *(f"set virtual-server s{n} health delay-loop 1h warmup 1s check port tcp"
+                   for n in range(4)))
+    wait_for(lambda: len(last_runs()) == 4, "the first checks")
+    wait_until_ready(alpha, bravo, 3)
+    assert checked_again_by("fail-over", "i0") == [True, True, False, False]
+    alpha.do("resume")
+    wait_until_ready(alpha, bravo, 3)
+    assert checked_again_by("group", "maintenance") == [True] * 4

@@ -375,7 +375,7 @@ void ipvs_director_drain_order(struct backend *backend, struct backend_call *cal
     if (!replica_in_group(backend->agent) || move_is_forced(call))
         give(call);
     else if (is_drain(call))
-        move_await_turn(call, give);
+        move_await_turn(call, NULL, give);
     else
         readiness_refresh(backend->agent, give, call);
 }
