@@ -64,6 +64,7 @@ struct watch_list {
     size_t count, room;
     struct ip_index index;       /* Finds the entries of `all`. */
     struct node_addresses links; /* Read when one poll first needs them. */
+    bool has_buffer[2];          /* The buffer of each socket has the size for these instances. */
 };
 
 static bool is_watched(const struct vrrp_item *item)
@@ -251,7 +252,9 @@ static bool find_sender(struct msghdr *message, char sender[INET6_ADDRSTRLEN])
 static void read_packets(struct vrrp *vrrp, int fd, bool ipv6, struct watch_list *list)
 {
     const size_t most = PACKETS_MAX + PACKETS_EACH * vrrp->states.count;
-    privilege_enlarge_buffer(fd, (int)most * PACKET_ROOM);
+    if (!list->has_buffer[ipv6])
+        privilege_enlarge_buffer(fd, (int)most * PACKET_ROOM);
+    list->has_buffer[ipv6] = true;
     for (size_t i = 0; i < most; i++) {
         uint8_t packet[4096 + 8];
         alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
@@ -326,8 +329,10 @@ void vrrp_listener_read(struct vrrp *vrrp)
         if (!is_heard(at->item))
             continue;
         is_needed[ipv6] = true;
-        if (*fd == -1)
+        if (*fd == -1) {
             *fd = open_socket(ipv6);
+            list->has_buffer[ipv6] = false;
+        }
         if (*fd >= 0 && at->item->abandoned && is_first(list, at))
             join_group(vrrp, *fd, ipv6, at->item);
     }
