@@ -3,6 +3,7 @@
  */
 #include "backends/vrrp/keepalived/dump.h"
 
+#include <ctype.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -88,9 +89,20 @@ static json_t *load(const char *text, size_t length)
     return all;
 }
 
+/* keepalived writes the dump in pieces. jansson would notice a missing end only after a full parse.
+ */
+static bool has_end(const char *text, size_t length)
+{
+    while (length && isspace((unsigned char)text[length - 1]))
+        length--;
+    return length && text[length - 1] == ']';
+}
+
 bool vrrp_dump_read(const char *text, size_t length,
                     void (*take)(const struct vrrp_dumped *dumped, void *arg), void *arg)
 {
+    if (!has_end(text, length))
+        return false;
     json_t *all = load(text, length), *one;
     size_t i;
     json_array_foreach(all, i, one)
