@@ -52,9 +52,11 @@ static struct vrrp_object *make(struct vrrp_states *states, enum vrrp_kind kind,
 static void take_master(struct vrrp_states *states, const char *name, const char *field,
                         const char *value)
 {
+    const bool address = !strcmp(field, "Master router");
+    if (!address && (strcmp(field, "Master priority") != 0 || strcmp(value, "0") != 0))
+        return;
     struct vrrp_item *item = vrrp_states_find(states, false, name, false);
-    bool address = !strcmp(field, "Master router");
-    if (!item || (!address && (strcmp(field, "Master priority") != 0 || strcmp(value, "0") != 0)))
+    if (!item)
         return;
     item->due |= item->state == VRRP_BACKUP && strcmp(item->master, address ? value : "") != 0;
     memset(item->master, 0, sizeof(item->master));

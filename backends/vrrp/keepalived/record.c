@@ -31,13 +31,23 @@ static void keep(char *to, const char *from, size_t length)
     to[length] = '\0';
 }
 
+/* memmem() builds a table at each call, which takes longer than the search of a short line. */
+static const char *find_equal(const char *text, size_t length)
+{
+    const char *end = text + length;
+    for (const char *at = text; (at = memchr(at, '=', (size_t)(end - at))); at++)
+        if (at > text && at[-1] == ' ' && at + 1 < end && at[1] == ' ')
+            return at - 1;
+    return NULL;
+}
+
 static void split(const char *text, size_t length, struct line *line)
 {
     for (line->indent = 0; line->indent < length && text[line->indent] == ' ';)
         line->indent++;
     text += line->indent;
     length -= line->indent;
-    const char *equal = memmem(text, length, " = ", 3);
+    const char *equal = find_equal(text, length);
     keep(line->field, text, equal ? (size_t)(equal - text) : length);
     keep(line->value, equal ? equal + 3 : "", equal ? length - (size_t)(equal + 3 - text) : 0);
 }
