@@ -215,12 +215,7 @@ static void vrrp_stop(struct backend *backend)
 
 static const char *const claims[] = {VRRP_TOP, NULL};
 
-static const char *const objects[] = {VRRP_INSTANCE,
-                                      VRRP_INSTANCE "/virtual-address",
-                                      VRRP_INSTANCE "/excluded-address",
-                                      VRRP_GROUP,
-                                      VRRP_STATIC,
-                                      NULL};
+static const char *const objects[] = {VRRP_INSTANCE, VRRP_GROUP, VRRP_STATIC, NULL};
 
 static const struct backend_operation operations[] = {
     {.path = VRRP_INSTANCE "/fail-over", .run = vrrp_fail_over},

@@ -165,7 +165,6 @@ static void judge_address(const struct vrrp_observation *seen, const struct lyd_
     const char *interface = interface_of(address);
     const struct ifaddrs *link = find_virtual(seen->links, address);
     const bool master = seen->item->state == VRRP_MASTER;
-    judgement_saw(judgement, address);
     if (seen->engine == VRRP_ENGINE_DOWN && !seen->disabled && link && is_shared(link))
         judgement_add_for(judgement, ADDRESS_STRAY, instance,
                           "keepalived has ended and left %s on %s.", text, link->ifa_name);

@@ -32,6 +32,8 @@ static const struct exemption {
     {"/noria-vrrp:vrrp/@(script|file|process|bfd-session|*track-*)", "inputs of an instance"},
     {"/noria-vrrp:vrrp/@(announcements/group|link-poll|interface-delay|*/unicast-peer)",
      "settings of keepalived"},
+    {"/noria-vrrp:vrrp/instance/@(virtual|excluded)-address",
+     "they are judged with their instance"},
     {"/noria-cluster:cluster/node/link", "links are judged with their node"},
     {"/noria-cluster:cluster/@(resource|group|clone|bundle)/*", "settings of a resource"},
     {"/noria-cluster:cluster/@(option|*-default|alert|template|capacity|node-attribute)*",
