@@ -243,13 +243,14 @@ static enum outcome put_out(struct output *output, const struct piece *piece,
 /* What is asked for of a piece is selected, reduced to what the view shows, and printed. */
 static enum outcome add_piece(struct output *output, const struct piece *piece)
 {
+    const struct filter_set *set = piece->unit->list ? &output->set : NULL;
     struct lyd_node *part = NULL;
     enum selection selection = output->selection;
     if (gathers(output->filter))
         return gather_piece(output, piece);
     if (selection == SELECT_PART)
-        selection = filter_select(output->filter, piece->node,
-                                  piece->unit->list ? &output->set : NULL, &part);
+        selection = piece->tree ? filter_take(output->filter, piece->node, set, &part)
+                                : filter_select(output->filter, piece->node, set, &part);
     if (selection == SELECT_NOTHING)
         return DONE;
     bool as_stored = piece->entry && !piece->tree && is_explicit(output->view);

@@ -240,30 +240,40 @@ static struct filter_set matching(const struct filter *filter, const struct filt
 }
 
 static enum selection select_matched(const struct filter *filter, const struct filter_set *set,
-                                     const struct lyd_node *node, struct lyd_node **part);
+                                     const struct lyd_node *node, bool moves,
+                                     struct lyd_node **part);
 
 /* Put what is asked for of a child into the copy of its parent. Returns whether there is any. */
 static bool copy_child(const struct filter *filter, const struct filter_set *set,
-                       const struct lyd_node *child, struct lyd_node *copy)
+                       struct lyd_node *child, bool moves, struct lyd_node *copy)
 {
     CLEANUP(filter_set_free) struct filter_set found = matching(filter, set, child);
     struct lyd_node *part = NULL, *all = NULL;
-    enum selection selection = select_matched(filter, &found, child, &part);
+    enum selection selection = select_matched(filter, &found, child, moves, &part);
     /* The keys are there already. */
     bool is_key = child->schema && lysc_is_key(child->schema);
-    if (selection == SELECT_ALL && !is_key)
+    if (selection == SELECT_PART) {
+        lyd_insert_child(copy, part);
+    } else if (selection == SELECT_ALL && !is_key && moves) {
+        all = child;
+        lyd_unlink_tree(child);
+        lyd_insert_child(copy, child);
+    } else if (selection == SELECT_ALL && !is_key) {
         lyd_dup_single(child, (struct lyd_node_inner *)copy, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS,
                        &all);
-    else if (selection == SELECT_PART)
-        lyd_insert_child(copy, part);
+    }
     if (all)
         filter_name(all);
     return selection != SELECT_NOTHING;
 }
 
-/* What of a node is asked for by elements that match it. */
+/*
+ * What of a node is asked for by elements that match it.
+ * @param moves Move the selected subtrees into the part, instead of copying them.
+ */
 static enum selection select_matched(const struct filter *filter, const struct filter_set *set,
-                                     const struct lyd_node *node, struct lyd_node **part)
+                                     const struct lyd_node *node, bool moves,
+                                     struct lyd_node **part)
 {
     if (!set->count)
         return SELECT_NOTHING;
@@ -274,8 +284,10 @@ static enum selection select_matched(const struct filter *filter, const struct f
         return selection;
     if (lyd_dup_single(node, NULL, LYD_DUP_WITH_FLAGS, part))
         return SELECT_NOTHING;
-    for (const struct lyd_node *child = lyd_child(node); child; child = child->next)
-        any |= copy_child(filter, &below, child, *part);
+    for (struct lyd_node *next, *child = lyd_child(node); child; child = next) {
+        next = child->next;
+        any |= copy_child(filter, &below, child, moves, *part);
+    }
     if (!any)
         lyd_free_tree(TAKE(*part));
     return any ? SELECT_PART : SELECT_NOTHING;
@@ -305,7 +317,15 @@ enum selection filter_select(const struct filter *filter, const struct lyd_node 
 {
     CLEANUP(filter_set_free) struct filter_set found = {0};
     found = set ? matching(filter, set, node) : top_elements(filter, node->schema);
-    return select_matched(filter, &found, node, part);
+    return select_matched(filter, &found, node, false, part);
+}
+
+enum selection filter_take(const struct filter *filter, struct lyd_node *node,
+                           const struct filter_set *set, struct lyd_node **part)
+{
+    CLEANUP(filter_set_free) struct filter_set found = {0};
+    found = set ? matching(filter, set, node) : top_elements(filter, node->schema);
+    return select_matched(filter, &found, node, true, part);
 }
 
 /* Which entries can matter. */
