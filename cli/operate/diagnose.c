@@ -418,7 +418,8 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
         "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><multicast-group/>"
         "<multicast-group-ipv6/><instance><name/><enabled/><interface/><address-family/>"
         "<preempt/>"
-        "<state/><master-address/><virtual-address/><excluded-address/>"
+        "<state/><master-address/><virtual-address><address/><interface/></virtual-address>"
+        "<excluded-address><address/><interface/></excluded-address>"
         "<unicast-peer/><multicast-destination/><virtual-mac/><authentication><type/>"
         "</authentication></instance></vrrp>";
     const char *name = director_of(diagnosis->server);
