@@ -108,6 +108,7 @@ static void vrrp_free(struct vrrp *vrrp)
     uv_mutex_destroy(&vrrp->states.lock);
     free(vrrp->states.items);
     free(vrrp->states.objects);
+    node_addresses_clear(&vrrp->states.links);
     free(vrrp->folder);
     free(vrrp);
 }

@@ -105,8 +105,10 @@ static void add_named(struct node_addresses *addresses, struct lyd_node *node,
     {
         if (!has_index(child) || !entry_choice_wants(choice, child->schema))
             continue;
-        node_addresses_read(addresses);
-        add_one(addresses->list, child, leaf_value(node, "interface"));
+        if (vrrp_is_wanted(choice, child, "if-index")) {
+            node_addresses_read(addresses);
+            add_one(addresses->list, child, leaf_value(node, "interface"));
+        }
         add_named(addresses, child, choice); /* the next hops of a route */
     }
 }
@@ -114,27 +116,32 @@ static void add_named(struct node_addresses *addresses, struct lyd_node *node,
 bool vrrp_is_wanted(const struct entry_choice *choice, const struct lyd_node *node,
                     const char *child)
 {
-    return entry_choice_wants(choice,
-                              lys_find_child(node->schema, node->schema->module, child, 0, 0, 0));
+    /* A reader names few parts, but lys_find_child() would search all children of the schema. */
+    for (size_t i = 0; i < choice->part_count; i++)
+        for (const struct lysc_node *part = choice->parts[i]; part; part = part->parent)
+            if (lysc_data_parent(part) == node->schema && !strcmp(part->name, child))
+                return true;
+    return entry_choice_is_whole(choice, node->schema);
 }
 
 void vrrp_links_add(struct node_addresses *addresses, struct lyd_node *node,
                     struct ip_address source, const struct entry_choice *choice)
 {
-    /* A master's master-address is its primary-address. */
-    static const char *const leaves[] = {"if-index", "phys-address", "primary-address",
-                                         "master-address"};
     const bool is_instance = !strcmp(node->schema->name, "instance");
-    bool is_wanted = starts_with(node->schema->name, "static-") && has_index(node);
-    for (size_t i = 0; is_instance && !is_wanted && i < COUNT(leaves); i++)
-        is_wanted = vrrp_is_wanted(choice, node, leaves[i]);
+    const bool wants_index = is_instance
+                                 ? vrrp_is_wanted(choice, node, "if-index")
+                                 : starts_with(node->schema->name, "static-") && has_index(node);
+    const bool wants_hardware = is_instance && vrrp_is_wanted(choice, node, "phys-address");
+    /* A master's master-address is its primary-address. */
+    const bool wants_source = is_instance && (vrrp_is_wanted(choice, node, "primary-address") ||
+                                              vrrp_is_wanted(choice, node, "master-address"));
     add_named(addresses, node, choice);
-    if (!is_wanted)
-        return;
-    node_addresses_read(addresses);
-    add_index(addresses->list, node, leaf_value(node, "interface"));
-    if (!is_instance)
-        return;
-    add_hardware(addresses->list, node);
-    add_source(addresses, node, source);
+    if (wants_index || wants_hardware || wants_source)
+        node_addresses_read(addresses);
+    if (wants_index)
+        add_index(addresses->list, node, leaf_value(node, "interface"));
+    if (wants_hardware)
+        add_hardware(addresses->list, node);
+    if (wants_source)
+        add_source(addresses, node, source);
 }

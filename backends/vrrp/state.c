@@ -48,12 +48,14 @@ static bool is_router(const char *text, bool ipv6)
 }
 
 static void add_role(struct lyd_node *node, const struct vrrp_states *states,
-                     const struct vrrp_item *item)
+                     const struct vrrp_item *item, const struct entry_choice *choice)
 {
-    state_add_flag(node, "addresses-placed", item->placed);
-    if (item->wanted)
+    if (vrrp_is_wanted(choice, node, "addresses-placed"))
+        state_add_flag(node, "addresses-placed", item->placed);
+    if (item->wanted && vrrp_is_wanted(choice, node, "wanted-state"))
         state_add(node, "wanted-state", vrrp_state_name(item->wanted));
-    if (item->state != VRRP_MASTER || item->reason)
+    if ((item->state != VRRP_MASTER || item->reason) &&
+        vrrp_is_wanted(choice, node, "new-master-reason"))
         state_add(node, "new-master-reason", vrrp_reason_name(item->reason));
     const char *own = leaf_value(node, "primary-address");
     const bool ipv6 = leaf_is(node, "address-family", "ipv6");
@@ -64,16 +66,18 @@ static void add_role(struct lyd_node *node, const struct vrrp_states *states,
         state_add(node, "master-address", master);
     if (*item->member_of)
         state_add(node, "member-of", item->member_of);
-    state_add_time(node, "up-since", item->up_since);
+    if (vrrp_is_wanted(choice, node, "up-since"))
+        state_add_time(node, "up-since", item->up_since);
     const char *address = leaf_value_or(node, "multicast-destination", states->groups[ipv6]);
-    if (*address && !child_node(node, "unicast-peer"))
+    if (*address && !child_node(node, "unicast-peer") &&
+        vrrp_is_wanted(choice, node, "group-address"))
         state_add(node, "group-address", address);
 }
 
 static void add_instance(struct lyd_node *node, const struct vrrp_states *states,
                          const struct vrrp_item *item, const struct entry_choice *choice)
 {
-    add_role(node, states, item);
+    add_role(node, states, item, choice);
     if (item->priority >= 0 && item->state != VRRP_INITIALIZE)
         state_add_number(node, "effective-priority", (uint64_t)item->priority);
     state_add_number(node, "master-transitions", item->to_master);
@@ -86,8 +90,8 @@ static void add_instance(struct lyd_node *node, const struct vrrp_states *states
     vrrp_order_add(&item->order, node);
 }
 
-static void add_item(struct vrrp_states *states, struct node_addresses *links, bool group,
-                     struct lyd_node *node, const struct entry_choice *choice)
+static void add_item(struct vrrp_states *states, bool group, struct lyd_node *node,
+                     const struct entry_choice *choice)
 {
     static const struct vrrp_item nothing = {.state = VRRP_INITIALIZE, .priority = -1};
     const struct vrrp_item *found =
@@ -102,16 +106,20 @@ static void add_item(struct vrrp_states *states, struct node_addresses *links, b
         item = &corrected;
     }
     state_add(node, "state", vrrp_state_name(item->state));
-    state_add_time(node, "last-change", item->last_change);
-    vrrp_links_add(links, node, item->source, choice);
+    if (vrrp_is_wanted(choice, node, "last-change"))
+        state_add_time(node, "last-change", item->last_change);
+    vrrp_links_add(&states->links, node, item->source, choice);
     if (!group)
         add_instance(node, states, item, choice);
 }
 
 void vrrp_states_add(struct vrrp_states *states, const struct state_request *request)
 {
-    CLEANUP(node_addresses_clear) struct node_addresses links = {0};
     uv_mutex_lock(&states->lock);
+    if (states->links_since < request->begun) { /* Otherwise this is a later batch of a read. */
+        node_addresses_clear(&states->links);
+        states->links_since = uv_hrtime();
+    }
     for (size_t i = 0; i < request->count; i++) {
         const struct entry *entry = request->entries[i];
         struct lyd_node *node = request->nodes[i];
@@ -125,11 +133,11 @@ void vrrp_states_add(struct vrrp_states *states, const struct state_request *req
         if (instance)
             state_add_number(node, "number", entry->number);
         if (instance || group)
-            add_item(states, &links, group, node, choice);
+            add_item(states, group, node, choice);
         else
             vrrp_objects_add(states, entry, node);
         if (strstr(entry->unit->path, "/static-"))
-            vrrp_links_add(&links, node, (struct ip_address){0}, choice);
+            vrrp_links_add(&states->links, node, (struct ip_address){0}, choice);
     }
     uv_mutex_unlock(&states->lock);
 }

@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "agent/core/backend.h"
+#include "agent/node/addresses.h"
 #include "agent/orders/orders.h"
 #include "backends/vrrp/keepalived/dump.h"
 #include "backends/vrrp/keepalived/record.h"
@@ -213,6 +214,9 @@ struct vrrp_states {
     /** When keepalived was last asked for counters, by uv_hrtime(). 0 means never. */
     uint64_t asked;
     uint32_t restarts;
+    /** The node's addresses, for all requests of a read. Readers write them, under the lock. */
+    struct node_addresses links;
+    uint64_t links_since; /**< `links` is no older than this time of uv_hrtime(). */
 };
 
 /**
