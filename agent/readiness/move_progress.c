@@ -173,10 +173,11 @@ static struct answer ask_server(struct look *look, const struct reporter *member
     const bool is_checked = answer.state == ANSWER_STARTING && !answer.deadline;
     const bool is_first = !look->facts->arrived || service->kind == SERVICE_VOLUME;
     /* The volume tells whether it starts or has failed, so its instance only waits for it. */
-    if (is_first && leads_volume(look) &&
+    if (is_first &&
         (is_checked ? !service->engine.start_ms
                     : answer.state == ANSWER_FAILED &&
-                          find_on(look, member->report)->state.readiness != READINESS_NOT)) {
+                          find_on(look, member->report)->state.readiness != READINESS_NOT) &&
+        leads_volume(look)) {
         answer.state = ANSWER_STOPPED;
         answer.deadline = find_deadline(look, PHASE_STOPPED,
                                         is_checked ? find_volumes_start_ms(look) : SERVICE_IDLE_MS);
@@ -567,8 +568,9 @@ static void add_to_totals(const struct look *look, const struct service_evidence
                         look->service->excused.extent == FAULTS_SOME;
     const bool is_served = clients == CLIENTS_SERVED || clients == CLIENTS_PARTLY_SERVED;
     totals->any_served |= is_served;
-    totals->any_answers |=
-        is_served && look->service->kind != SERVICE_RESOURCE && !leads_volume(look);
+    if (!totals->any_answers)
+        totals->any_answers =
+            is_served && look->service->kind != SERVICE_RESOURCE && !leads_volume(look);
     totals->any_unserved |= clients == CLIENTS_UNSERVED;
     totals->any_unanswered |= clients == CLIENTS_UNANSWERED;
 }
