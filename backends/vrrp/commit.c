@@ -15,6 +15,7 @@
 #include "backends/vrrp/model/area.h"
 #include "backends/vrrp/model/configured.h"
 #include "backends/vrrp/model/files.h"
+#include "backends/vrrp/moves.h"
 #include "backends/vrrp/own.h"
 #include "backends/vrrp/static_routes.h"
 #include "backends/vrrp/vrrp.h"
@@ -65,13 +66,26 @@ static void note_addresses(struct vrrp *vrrp)
                  leaf_value_or(top, leaves[i], ""));
 }
 
+static struct vrrp_settings read_settings(const struct lyd_node *node)
+{
+    return (struct vrrp_settings){.priority = (int)leaf_number(node, "priority"),
+                                  .preempts = leaf_flag(node, "preempt/enabled"),
+                                  .tracks_readiness = leaf_flag(node, "track-readiness"),
+                                  .preempt_ms = vrrp_microseconds(node, "preempt/hold-time") / 1000,
+                                  .interval_ms = vrrp_interval_ms(node),
+                                  .down_ms = vrrp_down_ms(node)};
+}
+
 /* Give each item its entry of vrrp->running. */
 static void note_nodes(struct vrrp *vrrp)
 {
     for (size_t i = vrrp->states.count; i-- > 0;) { /* backwards: each group before its members */
         struct vrrp_item *item = &vrrp->states.items[i];
+        const struct lyd_node *before = item->node;
         item->node = lookup_node(vrrp->backend->schema, vrrp->running,
                                  item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
+        if (item->node != before)
+            item->settings = read_settings(item->node);
         item->notifies =
             leaf_value(item->node, "notify-master") || leaf_value(item->node, "notify-any");
         item[item->to_group].notifies |= item->notifies;

@@ -40,11 +40,10 @@ static bool needs_guard(const struct vrrp *vrrp, const struct vrrp_item *item)
     EACH_IN_SYNC_GROUP(item, part) {
         if (!is_part(part, item))
             continue;
-        const struct lyd_node *node = part->node;
-        if (leaf_number(node, "priority") == VRRP_PRIORITY_OWNER ||
+        if (part->settings.priority == VRRP_PRIORITY_OWNER ||
             vrrp_has_volume(vrrp->backend->schema, vrrp->backend->agent->running, part->name))
             return false;
-        tracks |= leaf_flag(node, "track-readiness");
+        tracks |= part->settings.tracks_readiness;
     }
     return tracks;
 }

@@ -56,7 +56,8 @@ bool vrrp_hears_no_master(struct vrrp *vrrp, const char *name)
     const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
     const struct lyd_node *node = item ? item->node : NULL;
     return node && item->state == VRRP_FAULT && can_hear(vrrp, node) &&
-           milliseconds_now() - MAX(item->proven_at, (int64_t)vrrp->started) > vrrp_down_ms(node);
+           milliseconds_now() - MAX(item->proven_at, (int64_t)vrrp->started) >
+               item->settings.down_ms;
 }
 
 bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item)
@@ -64,7 +65,7 @@ bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item)
     if (item->state != VRRP_BACKUP && !item->hold.isolation.active)
         return false;
     const struct lyd_node *node = item->node;
-    const int64_t heard_since = milliseconds_now() - vrrp_down_ms(node);
+    const int64_t heard_since = milliseconds_now() - item->settings.down_ms;
     /* For an older backup, keepalived's own counter decides (vrrp_is_stuck()). */
     const bool is_new = item->state == VRRP_BACKUP && item->changed_at > heard_since;
     return (is_new || (item->state == VRRP_MASTER && item->hold.isolation.active)) &&
@@ -81,7 +82,7 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
                                      struct text *what)
 {
     const struct agent *agent = vrrp->backend->agent;
-    const int64_t now = milliseconds_now(), down_ms = vrrp_down_ms(node);
+    const int64_t now = milliseconds_now(), down_ms = item->settings.down_ms;
     const bool is_unplugged = !has_carrier(vrrp, node);
     if (is_unplugged)
         item->link_lost_at = now;
@@ -108,32 +109,30 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
         vrrp_has_volume(agent->schema, agent->running, item->name) ||
         readiness_peers(vrrp->backend->agent, SERVICE_INSTANCE, item->name).ready;
     const int64_t first =
-        item->changed_at + (may_restart ? 2 * (int64_t)vrrp_interval_ms(node) : 0);
+        item->changed_at + (may_restart ? 2 * (int64_t)item->settings.interval_ms : 0);
     const int64_t deadline = MAX(first, awake_since) + down_ms;
     if (item->proven_at > MAX(item->whole_at, item->changed_at))
         text_printf(what, "the new master of %s lacks some of its addresses", item->name);
     /* A link that has just begun to work again needs an interval to bring an advertisement. */
     const bool has_link =
         item->link_works_since &&
-        now - item->link_works_since > (int64_t)vrrp_interval_ms(node) + SLACK_MS / 2;
+        now - item->link_works_since > (int64_t)item->settings.interval_ms + SLACK_MS / 2;
     return (struct answer){has_link && now >= deadline ? ANSWER_FAILED : ANSWER_STARTING,
                            VACANT_SERVICE, deadline, NULL};
 }
 
-static bool will_be_master(const struct vrrp *vrrp, const struct vrrp_item *item,
-                           const struct lyd_node *node)
+static bool will_be_master(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
     const uint64_t silence = uv_now(vrrp->backend->loop) - MAX(item->heard_at, vrrp->started);
-    const bool preempts = leaf_flag(node, "preempt/enabled");
+    const bool preempts = item->settings.preempts;
     if (item->state != VRRP_BACKUP)
         return false;
     /* If the master's priority cannot be read, only an election shows who wins. */
-    if (silence > (uint64_t)vrrp_down_ms(node))
+    if (silence > (uint64_t)item->settings.down_ms)
         return !count_masters(vrrp, item) ||
-               (preempts && milliseconds_now() - item->changed_at < vrrp_down_ms(node));
+               (preempts && milliseconds_now() - item->changed_at < item->settings.down_ms);
     /* The hold of a node that is ready ends soon. */
-    const int priority =
-        item->priority > HELD_PRIORITY ? item->priority : (int)leaf_number(node, "priority");
+    const int priority = item->priority > HELD_PRIORITY ? item->priority : item->settings.priority;
     return preempts && priority > item->heard_priority;
 }
 
@@ -147,8 +146,7 @@ struct answer vrrp_watch_move(void *arg, const struct move_query *query, struct 
     if (!query->returns)
         return watch_successor(vrrp, item, node, query->awake_since, what);
     text_printf(what, "the VRRP instance %s has not come back", query->name);
-    return (struct answer){.state =
-                               will_be_master(vrrp, item, node) ? ANSWER_UNKNOWN : ANSWER_WORKS};
+    return (struct answer){.state = will_be_master(vrrp, item) ? ANSWER_UNKNOWN : ANSWER_WORKS};
 }
 
 int64_t vrrp_start_ms(void *arg, const char *name)
@@ -166,8 +164,8 @@ int64_t vrrp_election_ms(void *arg, const char *name)
 {
     struct vrrp *vrrp = arg;
     const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
-    const struct lyd_node *node = item ? item->node : NULL;
-    return vrrp_down_ms(node) + 2 * (int64_t)vrrp_interval_ms(node);
+    return item ? item->settings.down_ms + 2 * (int64_t)item->settings.interval_ms
+                : vrrp_down_ms(NULL);
 }
 
 bool vrrp_leads_volume(struct vrrp *vrrp, const struct vrrp_item *instance)

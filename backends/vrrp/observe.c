@@ -86,7 +86,7 @@ static unsigned find_sight(const struct vrrp_observation *seen, uint64_t now)
     const struct vrrp_item *item = seen->item;
     if (item->state != VRRP_FAULT && !vrrp_is_stuck(item))
         return item->state == VRRP_MASTER || item->state == VRRP_BACKUP ? SIGHT_SERVED : 0;
-    const uint64_t limit = AGAIN_MS + 2 * vrrp_interval_ms(seen->node);
+    const uint64_t limit = AGAIN_MS + 2 * item->settings.interval_ms;
     if (seen->fail_over)
         return SIGHT_IDLE | (*item->successor && now - item->heard_at >= limit ? SIGHT_DOWN : 0);
     const unsigned unable = item->fault_may_pass || item->deposed ? 0 : SIGHT_UNABLE;
@@ -114,7 +114,7 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
     seen.rivals_unknown = now - vrrp->started < RIVAL_MS;
     const bool succeeded = seen.fail_over && *item->successor;
     seen.successor_silent =
-        succeeded && now - item->heard_at > SUCCESSOR_MS + 4 * vrrp_interval_ms(seen.node);
+        succeeded && now - item->heard_at > SUCCESSOR_MS + 4 * item->settings.interval_ms;
     if (seen.successor_silent)
         vrrp_tell_master_silent(vrrp, item, true);
     if (item->group || *item->member_of)

@@ -31,7 +31,7 @@ static int configured_priority(const struct vrrp *vrrp, const char *name)
 {
     const struct vrrp_item *item =
         vrrp_states_find((struct vrrp_states *)&vrrp->states, false, name, false);
-    return item ? (int)leaf_number(item->node, "priority") : 0;
+    return item ? item->settings.priority : 0;
 }
 
 /* The limit that volumes set. Members of groups and owners have no other priority for a time. */

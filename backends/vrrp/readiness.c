@@ -43,11 +43,11 @@ static struct vrrp_hold_facts gather(const struct vrrp *vrrp, const struct vrrp_
         table == CONNECTION_TABLE_BEHIND || table == CONNECTION_TABLE_SILENT;
     struct vrrp_hold_facts facts = {
         .allowed = true,
-        .priority = (int)leaf_number(node, "priority"),
-        .preempts = leaf_flag(node, "preempt/enabled"),
-        .tracks = leaf_flag(node, "track-readiness"),
-        .preempt_ms = vrrp_microseconds(node, "preempt/hold-time") / 1000,
-        .interval_ms = vrrp_interval_ms(node),
+        .priority = item->settings.priority,
+        .preempts = item->settings.preempts,
+        .tracks = item->settings.tracks_readiness,
+        .preempt_ms = item->settings.preempt_ms,
+        .interval_ms = item->settings.interval_ms,
         .learning_ms = item->hold.learning || isolation->active || is_interrupted
                            ? vrrp_sync_learning_ms(agent->schema, newest(vrrp))
                            : 0,
@@ -122,15 +122,13 @@ static bool exchanges_tables(const struct vrrp *vrrp)
 /* Publish whether an instance is about to preempt, so that the master sends its connections. */
 static void publish_preemption(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
-    const struct lyd_node *node = item->node;
-    const int priority = item->order.kind == VRRP_ORDER_PRIORITY
-                             ? item->order.value
-                             : (int)leaf_number(node, "priority");
+    const int priority =
+        item->order.kind == VRRP_ORDER_PRIORITY ? item->order.value : item->settings.priority;
     const bool preempts = item->state == VRRP_BACKUP && !item->hold.held &&
                           item->order.kind != VRRP_ORDER_FAIL_OVER &&
-                          item->heard_priority < priority && leaf_flag(node, "preempt/enabled");
+                          item->heard_priority < priority && item->settings.preempts;
     standing_set(vrrp->backend->agent, STANDING_PREEMPTS, item->name,
-                 preempts ? (int)(vrrp_microseconds(node, "preempt/hold-time") / 1000) : -1);
+                 preempts ? (int)item->settings.preempt_ms : -1);
 }
 
 void vrrp_holds_write(struct vrrp *vrrp)

@@ -64,6 +64,14 @@ struct vrrp_hold {
     bool outranks;
 };
 
+/** The settings that each look at all instances needs. A search of their entries is far slower. */
+struct vrrp_settings {
+    int priority;
+    bool preempts, tracks_readiness;
+    uint64_t preempt_ms, interval_ms;
+    int64_t down_ms; /**< From vrrp_down_ms(). */
+};
+
 /** The state of one VRRP instance or sync group. */
 struct vrrp_item {
     bool group;
@@ -73,6 +81,7 @@ struct vrrp_item {
     char name[65];
     /** Its entry in vrrp->running, or NULL while a commit removes it. Borrowed. Core thread. */
     const struct lyd_node *node;
+    struct vrrp_settings settings; /**< From `node`. Core thread. */
     bool notifies;      /**< It or a member has a notify command for masters. Core thread. */
     char member_of[65]; /**< The sync group of an instance, or "". */
     /**
