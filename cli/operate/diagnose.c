@@ -541,6 +541,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     AUTO_TREE struct lyd_node *surroundings = read_surroundings(&diagnosis);
     const bool local = enter_director(&diagnosis);
     if (local) {
+        node_keep_addresses();
         diagnosis_check_addresses(&diagnosis);
         diagnosis_check_pair(&diagnosis);
         diagnosis_check_source(&diagnosis);
@@ -559,6 +560,7 @@ enum status operate_diagnose(struct session *session, int argc, char **argv)
     diagnosis_check_handshakes(&diagnosis);
     check_ways(&diagnosis, local);
     diagnosis_check_ecmp(&diagnosis, local);
+    node_forget_addresses();
     check_node_status(&diagnosis, &node_status.view);
     if (terminal.json)
         table_json(diagnosis.table);

@@ -79,21 +79,46 @@ static void name_interface(const struct ifaddrs *own, char interface[NODE_INTERF
     address_link_name(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE), own, interface);
 }
 
+/* The list between node_keep_addresses() and node_forget_addresses(), or NULL. */
+static struct ifaddrs *kept;
+
+/* Return the node's addresses, or NULL. The caller gives them to release_addresses(). */
+static struct ifaddrs *read_addresses(void)
+{
+    struct ifaddrs *all = kept;
+    return all || !getifaddrs(&all) ? all : NULL;
+}
+
+static void release_addresses(struct ifaddrs *all)
+{
+    if (all != kept)
+        freeifaddrs(all);
+}
+
+void node_keep_addresses(void)
+{
+    kept = read_addresses();
+}
+
+void node_forget_addresses(void)
+{
+    freeifaddrs(kept);
+    kept = NULL;
+}
+
 bool node_has_address(const char *address, char interface[NODE_INTERFACE_SIZE])
 {
     struct addrinfo *wanted = resolve(address, "0");
-    struct ifaddrs *all = NULL;
     *interface = '\0';
     if (!wanted)
         return false;
-    if (getifaddrs(&all))
-        all = NULL;
+    struct ifaddrs *all = read_addresses();
     for (const struct ifaddrs *at = all; at && (!*interface || !strcmp(interface, "lo"));
          at = at->ifa_next)
         if (ip_equal(ip_of_socket(at->ifa_addr), ip_of_socket(wanted->ai_addr)))
             name_interface(at, interface);
     bool has = *interface || has_local_route(wanted->ai_addr);
-    freeifaddrs(all);
+    release_addresses(all);
     freeaddrinfo(wanted);
     return has;
 }
@@ -113,14 +138,12 @@ static bool is_in_subnet(const struct ifaddrs *own, const struct sockaddr *addre
 bool node_subnet_interface(const char *address, char interface[NODE_INTERFACE_SIZE])
 {
     struct addrinfo *wanted = resolve(address, "0");
-    struct ifaddrs *all = NULL;
+    struct ifaddrs *all = wanted ? read_addresses() : NULL;
     *interface = '\0';
-    if (!wanted || getifaddrs(&all))
-        all = NULL;
     for (const struct ifaddrs *at = all; at && !*interface; at = at->ifa_next)
         if (is_in_subnet(at, wanted->ai_addr))
             name_interface(at, interface);
-    freeifaddrs(all);
+    release_addresses(all);
     if (wanted)
         freeaddrinfo(wanted);
     return *interface;

@@ -19,6 +19,11 @@
  */
 int node_enter(const char *namespace);
 
+/** Read the node's addresses once, for all calls of the functions below until they are forgotten.
+ */
+void node_keep_addresses(void);
+void node_forget_addresses(void);
+
 /**
  * Return whether an address belongs to this node.
  * @param[out] interface The interface that has the address. Empty if the address is local only
