@@ -78,9 +78,11 @@ static void add_instance(struct lyd_node *node, const struct vrrp_states *states
                          const struct vrrp_item *item, const struct entry_choice *choice)
 {
     add_role(node, states, item, choice);
-    if (item->priority >= 0 && item->state != VRRP_INITIALIZE)
+    if (item->priority >= 0 && item->state != VRRP_INITIALIZE &&
+        vrrp_is_wanted(choice, node, "effective-priority"))
         state_add_number(node, "effective-priority", (uint64_t)item->priority);
-    state_add_number(node, "master-transitions", item->to_master);
+    if (vrrp_is_wanted(choice, node, "master-transitions"))
+        state_add_number(node, "master-transitions", item->to_master);
     if (item->counted && vrrp_is_wanted(choice, node, "statistics")) {
         state_add_time(node, "statistics/discontinuity-time", states->running_since);
         add_counters(node, &item->counters);
@@ -130,7 +132,7 @@ void vrrp_states_add(struct vrrp_states *states, const struct state_request *req
             state_add_number(node, "restarts", states->restarts);
             state_add_time(node, "running-since", states->running_since);
         }
-        if (instance)
+        if (instance && vrrp_is_wanted(choice, node, "number"))
             state_add_number(node, "number", entry->number);
         if (instance || group)
             add_item(states, group, node, choice);
