@@ -27,11 +27,15 @@ static const char *skip_time(const char *line)
 
 int main(void)
 {
-    char line[4096];
+    char line[4096], last[sizeof(line)] = "";
     fcntl(STDIN_FILENO, F_SETLK, &(struct flock){.l_type = F_RDLCK});
     openlog("keepalived", 0, LOG_DAEMON);
     while (fgets(line, sizeof(line), stdin)) {
         line[strcspn(line, "\n")] = '\0';
+        /* Each gratuitous ARP gives a line, and keepalived sends five at once for each address. */
+        if (!strcmp(line, last))
+            continue;
+        strcpy(last, line);
         const char *message = skip_time(line);
         if (*message && !starts_with(message, NOISE))
             syslog(LOG_INFO, "%s", message);
