@@ -81,11 +81,9 @@ static void note_nodes(struct vrrp *vrrp)
 {
     for (size_t i = vrrp->states.count; i-- > 0;) { /* backwards: each group before its members */
         struct vrrp_item *item = &vrrp->states.items[i];
-        const struct lyd_node *before = item->node;
         item->node = lookup_node(vrrp->backend->schema, vrrp->running,
                                  item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
-        if (item->node != before)
-            item->settings = read_settings(item->node);
+        item->settings = read_settings(item->node);
         item->notifies =
             leaf_value(item->node, "notify-master") || leaf_value(item->node, "notify-any");
         item[item->to_group].notifies |= item->notifies;

@@ -401,6 +401,17 @@ static void a_text_in_an_account_is_no_key_and_no_end(void **state)
     assert_true(last.placed);
 }
 
+static void only_a_whole_array_is_a_dump(void **state)
+{
+    static const char *const wrong[] = {"]",     "{}]",        "[{}{}]", "[{},,{}]",
+                                        "[{}]]", "[{\"a\":[]", NULL};
+    struct vrrp_dumped last = {0};
+    for (const char *const *text = wrong; *text; text++)
+        assert_false(vrrp_dump_read(*text, strlen(*text), note, &last));
+    assert_true(vrrp_dump_read(" [ ]\n", 5, note, &last));
+    assert_true(vrrp_dump_read("[ {} , {} ]", 11, note, &last));
+}
+
 static void what_was_counted_says_why_it_is_master(void **state)
 {
     struct vrrp_counters before = {.advertisements_received = 5, .priority_zero_received = 1};
@@ -555,6 +566,7 @@ int main(void)
         cmocka_unit_test(what_does_not_fit_is_left_out),
         cmocka_unit_test(what_is_recorded_is_of_its_kind),
         cmocka_unit_test(an_item_is_found_among_many),
+        cmocka_unit_test(only_a_whole_array_is_a_dump),
         cmocka_unit_test(what_was_counted_says_why_it_is_master),
     };
     return cmocka_run_group_tests(tests, given_schema, forget_schema);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/pool.h"
 
 #define OWNER 255
 
@@ -75,22 +76,58 @@ static void take_counters(const json_t *stats, struct vrrp_counters *counters)
     };
 }
 
-/* keepalived may cut a password within a character, and jansson refuses what is not UTF-8. */
-static json_t *load(const char *text, size_t length)
+/* The result borrows its name from the instance. */
+static struct vrrp_dumped read_instance(const json_t *instance)
 {
-    char *ascii = malloc(length + 1);
-    if (!ascii)
-        return NULL;
-    for (size_t i = 0; i < length; i++)
-        ascii[i] = (char)((unsigned char)text[i] < 0x80 ? text[i] : '?');
-    json_t *all = json_loadb(ascii, length, 0, NULL);
-    explicit_bzero(ascii, length);
-    free(ascii);
-    return all;
+    const json_t *data = json_object_get(instance, "data");
+    struct vrrp_dumped dumped = {.name = json_string_value(json_object_get(data, "iname")),
+                                 .state = state_of(data, "state"),
+                                 .wanted = state_of(data, "wantstate"),
+                                 .priority = (int)number(data, "effective_priority"),
+                                 .master_priority = (int)number(data, "master_priority"),
+                                 .master_interval_ms = interval_ms(data),
+                                 .placed = json_is_true(json_object_get(data, "vipset"))};
+    take_counters(json_object_get(instance, "stats"), &dumped.counters);
+    return dumped;
 }
 
-/* keepalived writes the dump in pieces. jansson would notice a missing end only after a full parse.
- */
+/* The instances of a dump. The pool holds their names. */
+struct instances {
+    struct vrrp_dumped *list;
+    size_t count, room;
+    struct pool pool;
+};
+
+static const char *skip_space(const char *text)
+{
+    return text + strspn(text, " \t\r\n");
+}
+
+/* Return whether the text is a whole array. One tree of all instances would take half as long
+ * again. */
+static bool read_array(const char *text, const char *end, struct instances *instances)
+{
+    const char *at = skip_space(text);
+    for (char before = '['; *at == before; before = ',') {
+        at = skip_space(at + 1);
+        if (*at == ']')
+            break;
+        json_error_t error;
+        json_auto_t *instance = json_loadb(at, (size_t)(end - at), JSON_DISABLE_EOF_CHECK, &error);
+        if (!instance)
+            return false;
+        struct vrrp_dumped dumped = read_instance(instance);
+        if (dumped.name) {
+            dumped.name =
+                strcpy(pool_take(&instances->pool, strlen(dumped.name) + 1, 1), dumped.name);
+            ARRAY_APPEND(instances->list, instances->count, instances->room, dumped);
+        }
+        at = skip_space(at + error.position);
+    }
+    return at != skip_space(text) && *at == ']' && skip_space(at + 1) == end;
+}
+
+/* keepalived writes the dump in pieces. jansson would notice a missing end only after a parse. */
 static bool has_end(const char *text, size_t length)
 {
     while (length && isspace((unsigned char)text[length - 1]))
@@ -101,25 +138,19 @@ static bool has_end(const char *text, size_t length)
 bool vrrp_dump_read(const char *text, size_t length,
                     void (*take)(const struct vrrp_dumped *dumped, void *arg), void *arg)
 {
-    if (!has_end(text, length))
+    AUTO_FREE char *ascii = has_end(text, length) ? malloc(length + 1) : NULL;
+    struct instances instances = {0};
+    if (!ascii)
         return false;
-    json_t *all = load(text, length), *one;
-    size_t i;
-    json_array_foreach(all, i, one)
-    {
-        const json_t *data = json_object_get(one, "data");
-        struct vrrp_dumped dumped = {.name = json_string_value(json_object_get(data, "iname")),
-                                     .state = state_of(data, "state"),
-                                     .wanted = state_of(data, "wantstate"),
-                                     .priority = (int)number(data, "effective_priority"),
-                                     .master_priority = (int)number(data, "master_priority"),
-                                     .master_interval_ms = interval_ms(data),
-                                     .placed = json_is_true(json_object_get(data, "vipset"))};
-        take_counters(json_object_get(one, "stats"), &dumped.counters);
-        if (dumped.name)
-            take(&dumped, arg);
-    }
-    bool whole = json_is_array(all);
-    json_decref(all);
+    /* keepalived may cut a password within a character, and jansson refuses what is not UTF-8. */
+    for (size_t i = 0; i < length; i++)
+        ascii[i] = (char)((unsigned char)text[i] < 0x80 ? text[i] : '?');
+    ascii[length] = '\0';
+    const bool whole = read_array(ascii, ascii + length, &instances);
+    explicit_bzero(ascii, length);
+    for (size_t i = 0; whole && i < instances.count; i++)
+        take(&instances.list[i], arg);
+    free(instances.list);
+    pool_clear(&instances.pool);
     return whole;
 }
