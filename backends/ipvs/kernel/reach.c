@@ -7,7 +7,6 @@
 #include <netlink/msg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "backends/ipvs/kernel/rtnetlink.h"
@@ -28,6 +27,7 @@ struct forwarder {
 struct ipvs_lookups {
     int fd;
     const char *path;
+    struct ipvs_interface interface; /* That of the last route. */
     struct forwarder *forwarders;
     size_t forwarder_count, forwarder_room;
     struct ip_address singles[IPVS_REACH_SINGLES];
@@ -50,17 +50,6 @@ struct ipvs_lookups {
     bool targets_read;
 };
 
-/* Get an interface's name, and return its flags, or 0 if it has gone. */
-static unsigned read_interface(int fd, uint32_t interface, char name[IF_NAMESIZE])
-{
-    struct ifreq request = {.ifr_ifindex = (int)interface};
-    if (ioctl(fd, SIOCGIFNAME, &request) < 0 || ioctl(fd, SIOCGIFFLAGS, &request) < 0)
-        return 0;
-    memcpy(name, request.ifr_name, IF_NAMESIZE - 1);
-    name[IF_NAMESIZE - 1] = '\0';
-    return (uint16_t)request.ifr_flags;
-}
-
 /* Parse the destination of a route or a rule. A rule's header and FRA_DST have the same layout. */
 static bool parse_route(const struct nlmsghdr *msg, struct nlattr *attrs[RTA_LAST_READ + 1],
                         struct ip_address *prefix)
@@ -78,32 +67,19 @@ static bool parse_route(const struct nlmsghdr *msg, struct nlattr *attrs[RTA_LAS
 
 /* Local addresses and forwarding. */
 
-/*
- * The state of a dump of local routes. It caches the last interface's flags, since the next route
- * often has the same interface.
- */
-struct local_reading {
-    struct ipvs_reach *reach;
-    uint32_t interface;
-    unsigned flags;
-};
-
 static int take_local(int fd, const struct nlmsghdr *msg, void *data)
 {
-    struct local_reading *reading = data;
-    struct ipvs_reach *reach = reading->reach;
+    struct ipvs_reach *reach = data;
+    struct ipvs_interface *interface = &reach->lookups->interface;
     struct nlattr *attrs[RTA_LAST_READ + 1];
     struct ip_address prefix;
     const struct rtmsg *body = nlmsg_data(msg);
-    char name[IF_NAMESIZE];
     if (msg->nlmsg_type != RTM_NEWROUTE || !parse_route(msg, attrs, &prefix) ||
         body->rtm_type != RTN_LOCAL || body->rtm_table != RT_TABLE_LOCAL)
         return 0;
-    const uint32_t interface = attrs[RTA_OIF] ? nla_get_u32(attrs[RTA_OIF]) : 0;
-    if (interface && interface != reading->interface)
-        *reading = (struct local_reading){reach, interface, read_interface(fd, interface, name)};
-    const bool linked = !interface || reading->flags & IFF_RUNNING;
-    if (!linked && reading->flags & IFF_NOARP)
+    ipvs_interface_read(fd, attrs[RTA_OIF] ? nla_get_u32(attrs[RTA_OIF]) : 0, interface);
+    const bool linked = !interface->index || interface->flags & IFF_RUNNING;
+    if (!linked && interface->flags & IFF_NOARP)
         ipvs_prefixes_add(&reach->parked, &prefix);
     ipvs_prefixes_add(linked ? &reach->local : &reach->unlinked, &prefix);
     return 0;
@@ -145,8 +121,8 @@ int ipvs_reach_read(const char *path, struct ipvs_reach *reach)
     for (size_t i = 0; i < sizeof families && !error; i++) {
         struct rtmsg routes = {.rtm_family = families[i], .rtm_table = RT_TABLE_LOCAL};
         struct netconfmsg settings = {.ncm_family = families[i]};
-        error = ipvs_route_dump(lookups->fd, RTM_GETROUTE, &routes, sizeof routes, take_local,
-                                &(struct local_reading){.reach = reach});
+        error =
+            ipvs_route_dump(lookups->fd, RTM_GETROUTE, &routes, sizeof routes, take_local, reach);
         if (!error || error == ENOENT) /* ENOENT: the table exists only once it has a route */
             error = ipvs_route_dump(lookups->fd, RTM_GETNETCONF, &settings, sizeof settings,
                                     take_forwarding, reach);
@@ -185,6 +161,7 @@ static bool forwards(const struct ipvs_reach *reach, uint8_t family, uint32_t in
 struct answer {
     struct ipvs_route route;
     uint32_t interface;
+    struct ipvs_interface *last;
 };
 
 static int take_answer(int fd, const struct nlmsghdr *msg, void *data)
@@ -199,9 +176,13 @@ static int take_answer(int fd, const struct nlmsghdr *msg, void *data)
         body->rtm_type == RTN_PROHIBIT)
         return 0;
     answer->interface = nla_get_u32(attrs[RTA_OIF]);
-    if (body->rtm_type == RTN_LOCAL)
+    if (body->rtm_type == RTN_LOCAL) {
         route->kind = IPVS_ROUTE_LOCAL;
-    else if (!(read_interface(fd, answer->interface, route->interface) & IFF_RUNNING))
+        return 0;
+    }
+    ipvs_interface_read(fd, answer->interface, answer->last);
+    memcpy(route->interface, answer->last->name, IF_NAMESIZE);
+    if (!(answer->last->flags & IFF_RUNNING))
         route->kind = IPVS_ROUTE_UNLINKED;
     else
         route->kind = attrs[RTA_GATEWAY] || attrs[RTA_VIA] ? IPVS_ROUTE_GATEWAY : IPVS_ROUTE_DIRECT;
@@ -218,7 +199,7 @@ static int look_up(const struct ipvs_reach *reach, const struct ip_address *addr
                    struct ipvs_route *route)
 {
     struct rtmsg body = {.rtm_family = address->family, .rtm_dst_len = address->length};
-    struct answer answer = {.route.kind = IPVS_ROUTE_NONE};
+    struct answer answer = {.route.kind = IPVS_ROUTE_NONE, .last = &reach->lookups->interface};
     struct nl_msg *msg = ipvs_route_request(RTM_GETROUTE, NLM_F_ACK, &body, sizeof body);
     nla_put(msg, RTA_DST, address->length / 8, address->octets);
     const int error = ipvs_route_ask(reach->lookups->fd, msg, take_answer, &answer);

@@ -130,13 +130,16 @@ int ipvs_interface_flags(int fd, const char *interface)
     return ioctl(fd, SIOCGIFFLAGS, &request) < 0 ? -1 : (uint16_t)request.ifr_flags;
 }
 
-static bool name_of(int fd, int index, char name[IF_NAMESIZE])
+bool ipvs_interface_read(int fd, uint32_t index, struct ipvs_interface *last)
 {
-    struct ifreq request = {.ifr_ifindex = index};
+    struct ifreq request = {.ifr_ifindex = (int)index};
+    if (index == last->index)
+        return *last->name;
+    *last = (struct ipvs_interface){.index = index};
     if (ioctl(fd, SIOCGIFNAME, &request) < 0)
         return false;
-    memcpy(name, request.ifr_name, IF_NAMESIZE);
-    name[IF_NAMESIZE - 1] = '\0';
+    memcpy(last->name, request.ifr_name, IF_NAMESIZE - 1);
+    last->flags = ioctl(fd, SIOCGIFFLAGS, &request) < 0 ? 0 : (uint16_t)request.ifr_flags;
     return true;
 }
 
@@ -144,11 +147,12 @@ static bool name_of(int fd, int index, char name[IF_NAMESIZE])
 struct reading {
     uint8_t family;
     struct ipvs_addresses *addresses;
+    struct ipvs_interface interface; /* That of the last address. */
 };
 
 static int take_address(int fd, const struct nlmsghdr *msg, void *data)
 {
-    const struct reading *reading = data;
+    struct reading *reading = data;
     struct ipvs_addresses *addresses = reading->addresses;
     struct nlattr *attrs[PROTOCOL_ATTRIBUTE + 1];
     const struct ifaddrmsg *body = nlmsg_data(msg);
@@ -162,8 +166,9 @@ static int take_address(int fd, const struct nlmsghdr *msg, void *data)
         .family = body->ifa_family, .prefix_length = body->ifa_prefixlen, .scope = body->ifa_scope};
     struct nlattr *own = attrs[IFA_LOCAL] ? attrs[IFA_LOCAL] : attrs[IFA_ADDRESS];
     uint32_t flags = attrs[IFA_FLAGS] ? nla_get_u32(attrs[IFA_FLAGS]) : body->ifa_flags;
-    if (!own || !name_of(fd, (int)body->ifa_index, address->interface))
+    if (!own || !ipvs_interface_read(fd, body->ifa_index, &reading->interface))
         return 0; /* the interface has gone meanwhile */
+    memcpy(address->interface, reading->interface.name, IF_NAMESIZE);
     nla_memcpy(address->address, own, sizeof address->address);
     if (attrs[IFA_LABEL])
         nla_strlcpy(address->label, attrs[IFA_LABEL], sizeof address->label);
@@ -183,7 +188,8 @@ static int read_family(int fd, uint8_t family, struct ipvs_addresses *addresses)
 {
     struct ifaddrmsg body = {.ifa_family = family};
     struct nl_msg *msg = ipvs_route_request(RTM_GETADDR, NLM_F_DUMP, &body, sizeof body);
-    return ipvs_route_ask(fd, msg, take_address, &(struct reading){family, addresses});
+    return ipvs_route_ask(fd, msg, take_address,
+                          &(struct reading){.family = family, .addresses = addresses});
 }
 
 static bool is_same(const struct ipvs_addresses *one, const struct ipvs_addresses *other)

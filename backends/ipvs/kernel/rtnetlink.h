@@ -114,6 +114,20 @@ int ipvs_route_delete(int fd, const char *path, const struct ipvs_address *addre
 /** Build the request that deletes an address. Free it with nlmsg_free(). */
 struct nl_msg *ipvs_address_deletion(int fd, const struct ipvs_address *address);
 
+/** An interface that was looked up by its index. {0} is none. */
+struct ipvs_interface {
+    uint32_t index;
+    char name[IF_NAMESIZE]; /**< Empty if it has gone. */
+    unsigned flags;         /**< IFF_* flags, or 0 if it has gone. */
+};
+
+/**
+ * Look an interface up, unless `last` has it already: thousands of entries of a dump may have the
+ * same interface. Return whether it exists.
+ * @param[in,out] last The result of the previous call, which this call replaces.
+ */
+bool ipvs_interface_read(int fd, uint32_t index, struct ipvs_interface *last);
+
 /** Return the IFF_* flags of an interface, or -1 if it does not exist. */
 int ipvs_interface_flags(int fd, const char *interface);
 
