@@ -88,14 +88,23 @@ struct ipvs_election {
     for (struct seat *SEAT = NULL; ((SEAT) = hash_table_next(&(ELECTION)->seats, SEAT));)
 /* NOLINTEND(bugprone-macro-parentheses) */
 
+static uint64_t hash_of(const struct ipvs_address *address)
+{
+    const struct ip_address key = ip_of_octets(address->family, address->address);
+    return hash_bytes(0, &key, sizeof key);
+}
+
+static bool has_address(const void *seat, const void *address)
+{
+    const struct ipvs_address *own = &((const struct seat *)seat)->address, *other = address;
+    return ip_equal(ip_of_octets(own->family, own->address),
+                    ip_of_octets(other->family, other->address));
+}
+
 static struct seat *find_seat(const struct ipvs_election *election,
                               const struct ipvs_address *address)
 {
-    char text[INET6_ADDRSTRLEN];
-    if (!election->seats.count)
-        return NULL;
-    ip_text(ip_of_octets(address->family, address->address), text);
-    return hash_table_find_text(&election->seats, text);
+    return hash_table_find(&election->seats, hash_of(address), has_address, address);
 }
 
 static struct link_address on_link(const struct seat *seat)
@@ -412,7 +421,7 @@ static struct seat *add_seat(struct ipvs_election *election, const struct ipvs_a
     seat->address = *address;
     seat->facts = facts;
     seat->title = facts.placed ? IPVS_TITLE_HELD : IPVS_TITLE_NONE;
-    hash_table_add_text(&election->seats, &seat->link, seat->text);
+    hash_table_add(&election->seats, &seat->link, hash_of(address));
     return seat;
 }
 

@@ -1,16 +1,16 @@
 #include "backends/ipvs/kernel/prefixes.h"
 
 #include <arpa/inet.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/array.h"
 
 bool ipvs_prefix_parse(const char *text, struct ip_address *address)
 {
-    char bare[INET6_ADDRSTRLEN];
-    snprintf(bare, sizeof bare, "%.*s", (int)strcspn(text, "%/"), text);
+    char bare[INET6_ADDRSTRLEN] = "";
+    memcpy(bare, text, MIN(strcspn(text, "%/"), sizeof bare - 1));
     return ip_parse(bare, address);
 }
 
