@@ -2,7 +2,6 @@
  * Gathers the state of the group for group_judge(), and publishes the conditions that this function
  * finds.
  */
-#include <ifaddrs.h>
 #include <net/if.h>
 #include <stdlib.h>
 #include <sys/utsname.h>
@@ -10,7 +9,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/event/conditions.h"
 #include "agent/group/judge.h"
-#include "base/ip_address.h"
+#include "agent/node/addresses.h"
 #include "base/milliseconds.h"
 
 #define CLOCK_LIMIT (2 * GROUP_SECOND)
@@ -41,46 +40,34 @@ void group_note_clock(struct group_peer *peer, int64_t offset, int64_t now_ms)
 
 /* The addresses of virtual servers that this node has bound (bind-address). */
 
-/*
- * Return a JSON object whose keys are the node's addresses on interfaces that answer ARP or
- * neighbour discovery.
- */
-static json_t *read_answering(void)
+/* Add an entry's address if it is on an interface that answers ARP or neighbour discovery. */
+static void add_if_answering(json_t *bound, const struct node_addresses *own,
+                             const struct lyd_node *node)
 {
-    json_t *found = json_object();
-    struct ifaddrs *links;
-    if (getifaddrs(&links))
-        return found;
-    for (const struct ifaddrs *link = links; link; link = link->ifa_next) {
-        const struct ip_address address = ip_of_socket(link->ifa_addr);
-        char text[INET6_ADDRSTRLEN];
-        if (address.family &&
-            (link->ifa_flags & (IFF_RUNNING | IFF_LOOPBACK | IFF_NOARP)) == IFF_RUNNING)
-            json_object_set_new(found, ip_text(address, text), json_true());
+    const char *text = leaf_value(node, "address");
+    struct ip_address address;
+    if (json_object_size(bound) >= ADDRESSES_TOLD || !ip_parse(text, &address))
+        return;
+    EACH_WITH_ADDRESS(&own->index, address, at) {
+        const struct ifaddrs *link = at->thing;
+        if ((link->ifa_flags & (IFF_RUNNING | IFF_LOOPBACK | IFF_NOARP)) == IFF_RUNNING)
+            json_object_set_new(bound, text, json_true());
     }
-    freeifaddrs(links);
-    return found;
-}
-
-static void add_if_answering(json_t *bound, const json_t *answering, const struct lyd_node *node)
-{
-    const char *address = leaf_value(node, "address");
-    if (address && json_object_get(answering, address) && json_object_size(bound) < ADDRESSES_TOLD)
-        json_object_set_new(bound, address, json_true());
 }
 
 json_t *group_bound_addresses(const struct schema *schema, const struct snapshot *running)
 {
-    json_t *bound = json_object(), *answering = NULL;
+    CLEANUP(node_addresses_clear) struct node_addresses own = {0};
+    json_t *bound = json_object();
     EACH_ENTRY(schema, running, GROUP_SERVERS, server) {
         if (!child_node(server->node, "bind-address"))
             continue;
-        answering = answering ? answering : read_answering();
-        add_if_answering(bound, answering, server->node);
+        if (json_object_size(bound) >= ADDRESSES_TOLD || !node_addresses_read(&own))
+            break;
+        add_if_answering(bound, &own, server->node);
         CHILDREN(server->node, "member", member)
-            add_if_answering(bound, answering, member);
+            add_if_answering(bound, &own, member);
     }
-    json_decref(answering);
     return bound;
 }
 
