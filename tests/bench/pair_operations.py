@@ -10,7 +10,7 @@ from contextlib import AbstractContextManager
 
 from netconf import real, server, servers
 from pair_rig import FAILURES, PORT, Director, Pair
-from pair_shapes import FIRST, SMALL_PAIR, Shape, get
+from pair_shapes import BOUND, FIRST, SMALL_PAIR, VIP, Shape, get
 from verdict import Verdict
 
 Measure = Callable[[float], AbstractContextManager[None]]
@@ -24,23 +24,30 @@ READ_REAL = ("<get-config><source><running/></source><filter>"
              f"{servers(server('web', real(FIRST, PORT)))}</filter></get-config>")
 
 
-def wait_until_held(pair: Pair, member: Director, least: int, most_elsewhere: int = 0) -> None:
-    """It asks the kernels, which costs the agents nothing."""
+def wait_until_held(pair: Pair, member: Director, least: int, within: str) -> None:
+    """The other member has no address of that network. Asking the kernels costs no agent time."""
     other, = set(pair.members) - {member}
     try:
-        pair.wait_for(lambda: member.addresses_held() >= least
-                      and other.addresses_held() <= most_elsewhere, f"{member.name} to serve")
+        pair.wait_for(lambda: member.addresses_held(within) >= least
+                      and not other.addresses_held(within), f"{member.name} to serve")
     except AssertionError as error:
-        raise AssertionError(f"{error}: it has {member.addresses_held()} addresses, and "
-                             f"{other.name} {other.addresses_held()}") from None
+        raise AssertionError(f"{error}: it has {member.addresses_held(within)} addresses, and "
+                             f"{other.name} {other.addresses_held(within)}") from None
 
 
 def wait_until_served(pair: Pair, shape: Shape) -> None:
     """alpha has the addresses of VRRP. The bound ones may be on either member."""
-    moved, bound = shape.addresses(pair.size), shape.bound(pair.size)
-    wait_until_held(pair, pair.alpha, moved, bound)
-    pair.wait_for(lambda: sum(member.addresses_held() for member in pair.members) >= moved + bound,
-                  "the bound addresses")
+    wait_until_held(pair, pair.alpha, shape.addresses(pair.size), shape.moving)
+    pair.wait_for(lambda: sum(member.addresses_held(BOUND) for member in pair.members)
+                  >= shape.bound(pair.size), "the bound addresses")
+
+
+def gather_bound(pair: Pair, shape: Shape) -> None:
+    """Bring the bound addresses to alpha. They do not return at the end of its maintenance."""
+    if shape.bound(pair.size) and pair.bravo.addresses_held(BOUND):
+        pair.bravo.do("group", "maintenance")
+        wait_until_held(pair, pair.alpha, shape.bound(pair.size), BOUND)
+        pair.bravo.do("group", "take-back")
 
 
 def wait_until_well(pair: Pair) -> None:
@@ -57,7 +64,7 @@ def begin(pair: Pair) -> None:
 
 
 def load(pair: Pair, shape: Shape, measure: Measure) -> None:
-    wait_until_held(pair, pair.alpha, 1)
+    wait_until_held(pair, pair.alpha, 1, VIP)
     wait_until_well(pair)
     assert len(pair.keepaliveds()) >= 4, "each member's keepalived has a child for VRRP"
     assert len(pair.real_servers.pulses) == 2, "each member checks the real servers"
@@ -150,14 +157,16 @@ def metrics(pair: Pair, _shape: Shape, measure: Measure) -> None:
 def moving(command: str, back: str, moves_bound: bool) -> Operation:
     def move(pair: Pair, shape: Shape, measure: Measure) -> None:
         wait_until_served(pair, shape)
+        gather_bound(pair, shape)
         wait_until_well(pair)
         pair.wait_for(lambda: pair.alpha.noria("group").status == 0, "a ready standby")
-        staying = pair.alpha.addresses_held() - 1 if shape.needs_ipvs and not moves_bound else 0
         pair.settle(CHANGE)
         try:
             with measure(MOVE):
                 pair.noria(command)
-                wait_until_held(pair, pair.bravo, shape.addresses(pair.size), staying)
+                wait_until_held(pair, pair.bravo, shape.addresses(pair.size), shape.moving)
+                if moves_bound and shape.bound(pair.size):
+                    wait_until_held(pair, pair.bravo, shape.bound(pair.size), BOUND)
         except FAILURES:
             pair.noria(back, good=(0, 1, 3))  # There may be nothing to end.
             raise

@@ -65,10 +65,10 @@ class Director(Member):
 
     yang_dirs = yang_dirs()
 
-    def addresses_held(self) -> int:
-        """The number of virtual addresses on its links."""
+    def addresses_held(self, within: str = VIRTUAL) -> int:
+        """The number of addresses on its links that lie in a network."""
         lines = subprocess.check_output(  # ip warns if the addresses change meanwhile
-            [*self.node.prefix, "ip", "-4", "-oneline", "address", "show", "to", VIRTUAL],
+            [*self.node.prefix, "ip", "-4", "-oneline", "address", "show", "to", within],
             stderr=subprocess.DEVNULL)
         return sum(b": eth" in line for line in lines.splitlines())
 

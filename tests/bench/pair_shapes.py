@@ -9,11 +9,12 @@ import time
 
 from daemon import NACM
 from netconf import servers
-from pair_rig import CLOSED_PORT, PORT, PULSE, PULSE_SECONDS, Pair
+from pair_rig import CLOSED_PORT, PORT, PULSE, PULSE_SECONDS, VIRTUAL, Pair
 from vrrp import vrrp
 
 ALARMS = "urn:ietf:params:xml:ns:yang:ietf-alarms"
 VIP, FIRST = "172.16.0.1", "10.1.0.1"  # the address of web, and its first real server
+BOUND = "172.17.0.0/16"  # the addresses that virtual servers bind
 STORING = 2  # seconds, after which an agent stores a change of its alarms
 RARE_CHECK = "health delay-loop 1h warmup 2s check alive tcp"
 SMALL_PAIR = [
@@ -42,6 +43,7 @@ class Shape:
     name: str
     size: int  # of the large pair
     needs_ipvs = False
+    moving = VIRTUAL  # the network of the addresses that VRRP moves
     # The operations whose job is on all entries. The job of any other is on one, or on none.
     on_all = "load full subtree"
     one = f"virtual-server web real-server {FIRST} {PORT}"  # for a narrow read
@@ -70,7 +72,7 @@ class Shape:
         return 1
 
     def bound(self, size: int) -> int:
-        """The number of addresses that the agents bind."""
+        """The least number of addresses that the agents bind. The operation entry adds some."""
         return 0
 
     def count(self, reply: str) -> int:
@@ -155,7 +157,7 @@ class Addresses(Shape):
 
 
 class BindAddresses(VirtualServers):
-    name, needs_ipvs = "bind-address", True
+    name, needs_ipvs, moving = "bind-address", True, VIP
 
     def entry(self, number: int) -> list[str]:
         return [f"set virtual-server s{number} address {host('172.17', number)}:80 "
