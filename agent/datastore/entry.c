@@ -28,6 +28,7 @@ void entry_unref(struct entry *entry)
 {
     if (!entry || atomic_fetch_sub_explicit(&entry->refs, 1, memory_order_acq_rel) != 1)
         return;
+    entry_unref(entry->validated);
     child_indexes_free(entry->tree);
     lyd_free_all(entry->tree);
     free(entry->rows);
@@ -407,7 +408,17 @@ enum outcome entry_validate_taken(const struct schema *schema, struct entry *ent
 enum outcome entry_validate(const struct schema *schema, struct entry *entry, struct entry **valid,
                             struct error *err)
 {
-    return entry_validate_with(schema, entry, NULL, valid, err);
+    struct entry *known = atomic_load(&entry->validated), *none = NULL;
+    if (known) {
+        *valid = entry_ref(known);
+        return DONE;
+    }
+    const enum outcome outcome = entry_validate_with(schema, entry, NULL, valid, err);
+    /* Two threads may come here at once; the first one's copy stays. */
+    if (outcome == DONE && !entry->valid &&
+        atomic_compare_exchange_strong(&entry->validated, &none, *valid))
+        entry_ref(*valid);
+    return outcome;
 }
 
 enum outcome entry_continue(struct entry **entry, const struct entry *previous, struct error *err)

@@ -52,6 +52,8 @@ struct entry {
     size_t row_count;
     _Atomic(char *) text;            /**< The node as XML, generated on first use. Owned. */
     _Atomic(unsigned char *) digest; /**< The hash of 'text', computed on first use. Owned. */
+    /** What entry_validate() has made of an entry that is not valid yet. One reference. */
+    _Atomic(struct entry *) validated;
     /** True if validated, with defaults added; false for unfinished work in a candidate. */
     bool valid;
 };
@@ -100,7 +102,7 @@ enum outcome entry_restore(const struct unit *unit, struct lyd_node *tree,
 
 /**
  * Make a validated copy of an entry: add the defaults, check every constraint within the entry, and
- * number the list instances that have no number yet.
+ * number the list instances that have no number yet. The entry keeps the copy for further calls.
  * @param[out] valid Gets one reference. It is the input entry itself if that is already valid.
  */
 enum outcome entry_validate(const struct schema *schema, struct entry *entry, struct entry **valid,
@@ -116,7 +118,7 @@ enum outcome entry_validate_taken(const struct schema *schema, struct entry *ent
                                   struct entry **valid, struct error *err);
 
 /**
- * Like entry_validate(), for an entry that refers to other entries.
+ * Like entry_validate(), for an entry that refers to other entries. The copy is not kept.
  * @param company A copy of the entry's tree, with the entries that it refers to added; NULL if
  *     there are none. The function takes ownership.
  */

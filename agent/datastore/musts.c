@@ -241,7 +241,11 @@ static bool take_test(struct rule *rule)
     const bool result = contains ? take_contains(rule) : take_or(rule);
     rule->depth--;
     rule->unsure |= !take(rule, ")");
-    return result != negated;
+    if (!contains || !take(rule, "="))
+        return result != negated;
+    /* XPath converts whatever is compared with a truth value to a truth value. */
+    rule->unsure |= !begins(rule, "(") && !begins(rule, "contains(");
+    return !rule->unsure && result == take_test(rule);
 }
 
 static bool take_and(struct rule *rule)

@@ -3,8 +3,8 @@
  *
  * Together with structure.h, it is the quick way to validate an entry. A simple rule consists of
  * "and", "or", not(), contains(), and paths that are compared with a number, a quoted string or
- * another path. Operands that short-circuit evaluation skips may be any XPath. Pure functions. Any
- * thread.
+ * another path. The result of contains() may be compared with another truth value. Operands that
+ * short-circuit evaluation skips may be any XPath. Pure functions. Any thread.
  */
 #ifndef NORIA_DATASTORE_MUSTS_H
 #define NORIA_DATASTORE_MUSTS_H

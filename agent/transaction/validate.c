@@ -12,6 +12,7 @@
 #include "agent/datastore/plain.h"
 #include "agent/datastore/references.h"
 #include "agent/transaction/transaction.h"
+#include "base/cleanup_tree.h"
 #include "base/memory.h"
 
 /* Entries that are validated together with one that refers to them, at most. */
@@ -47,20 +48,15 @@ static bool add_companion(const struct lyd_node *leaf, const struct unit *unit, 
 }
 
 /* The companions of an entry: as nodes of their own, to be put beside the entry's. */
-static enum outcome add_company(const struct schema *schema, const struct snapshot *target,
-                                const struct entry *entry, struct lyd_node **tree, bool *whole,
+static enum outcome add_company(const struct company *company, struct lyd_node **tree,
                                 struct error *err)
 {
-    struct company company = {.schema = schema, .target = target, .members = {entry}, .count = 1};
-    for (size_t i = 0; i < company.count && !company.full; i++)
-        references_of(schema, company.members[i], add_companion, &company);
-    *whole = company.full;
-    for (size_t i = 1; i < company.count && !company.full; i++) {
-        struct lyd_node *copy, *top = schema_next_instance(company.members[i]->unit->top, *tree);
-        if (lyd_dup_single(company.members[i]->node, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS,
+    for (size_t i = 1; i < company->count; i++) {
+        struct lyd_node *copy, *top = schema_next_instance(company->members[i]->unit->top, *tree);
+        if (lyd_dup_single(company->members[i]->node, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS,
                            &copy))
             return fail_memory(err);
-        if (!top && (lyd_new_inner(NULL, copy->schema->module, company.members[i]->unit->top->name,
+        if (!top && (lyd_new_inner(NULL, copy->schema->module, company->members[i]->unit->top->name,
                                    0, &top) ||
                      lyd_insert_sibling(*tree, top, tree))) {
             lyd_free_tree(copy);
@@ -259,18 +255,19 @@ static enum outcome validate_in_company(const struct schema *schema, const struc
                                         struct entry *entry, struct entry **valid, bool *whole,
                                         struct error *err)
 {
-    struct lyd_node *company = NULL;
-    enum outcome outcome = DONE;
-    if (!entry->valid && schema->rules[entry->unit->rank].reference_count) {
-        if (!entry_copy_as_stored(entry, &company, NULL))
-            return fail_memory(err);
-        outcome = add_company(schema, target, entry, &company, whole, err);
-    }
-    if (outcome == DONE && !*whole)
-        outcome = entry_validate_with(schema, entry, company, valid, err);
-    else
-        lyd_free_all(company);
-    return outcome;
+    struct company company = {.schema = schema, .target = target, .members = {entry}, .count = 1};
+    for (size_t i = 0; !entry->valid && i < company.count && !company.full; i++)
+        references_of(schema, company.members[i], add_companion, &company);
+    *whole = company.full;
+    if (*whole)
+        return DONE;
+    if (company.count == 1)
+        return entry_validate(schema, entry, valid, err);
+    AUTO_TREE struct lyd_node *tree = NULL;
+    if (!entry_copy_as_stored(entry, &tree, NULL))
+        return fail_memory(err);
+    const enum outcome outcome = add_company(&company, &tree, err);
+    return outcome == DONE ? entry_validate_with(schema, entry, TAKE(tree), valid, err) : outcome;
 }
 
 static enum outcome validate_entry(const struct schema *schema, const struct snapshot *target,

@@ -394,6 +394,51 @@ static void a_case_without_its_nodes_is_refused(void **state)
     free(xml);
 }
 
+/* Return the only VRRP instance of a new configuration. The caller releases it. */
+static struct entry *new_instance(const char *family, const char *address)
+{
+    struct snapshot *edited = NULL;
+    AUTO_FREE char *xml =
+        xformat("<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name>web</name>"
+                "<interface>eth0</interface><virtual-router-id>1</virtual-router-id>"
+                "<address-family>%s</address-family>"
+                "<virtual-address><address>%s</address></virtual-address></instance></vrrp>",
+                family, address);
+    assert_int_equal(edit_by_xml(empty, xml, EDIT_MERGE, &edited, NULL), DONE);
+    struct entry *entry =
+        entry_ref(lookup_entry(schema, edited, "/noria-vrrp:vrrp/instance", "web"));
+    snapshot_unref(edited);
+    return entry;
+}
+
+static void two_truth_values_are_compared(void **state)
+{
+    static const char *const families[] = {"ipv4", "ipv6"};
+    static const char *const addresses[] = {"192.0.2.1", "fe80::1"};
+    for (size_t family = 0; family < COUNT(families); family++) {
+        for (size_t address = 0; address < COUNT(addresses); address++) {
+            AUTO_ENTRY struct entry *entry = new_instance(families[family], addresses[address]);
+            assert_int_equal(entry->valid, family == address);
+        }
+    }
+}
+
+static void an_entry_is_validated_once(void **state)
+{
+    struct snapshot *edited = NULL;
+    AUTO_ENTRY struct entry *first = NULL, *second = NULL;
+    AUTO_FREE char *xml = twenty("10.0.0.2", "10.0.0.2");
+    assert_int_equal(edit_in_bulk(empty, xml, &edited), DONE);
+    edit_last(&edited, "<real-server nc:operation=\"delete\"><address>10.0.0.1</address>"
+                       "<port>8019</port></real-server>");
+    struct entry *entry = (struct entry *)last_server(edited);
+    assert_false(entry->valid);
+    assert_int_equal(entry_validate(schema, entry, &first, NULL), DONE);
+    assert_int_equal(entry_validate(schema, entry, &second, NULL), DONE);
+    assert_ptr_equal(first, second);
+    snapshot_unref(edited);
+}
+
 static int given_empty(void **state)
 {
     struct error error = {0};
@@ -411,6 +456,8 @@ int main(void)
     const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_found_valid_is_as_libyang_makes_it),
                                        cmocka_unit_test(a_row_that_comes_back_keeps_its_number),
                                        cmocka_unit_test(a_case_without_its_nodes_is_refused),
+                                       cmocka_unit_test(two_truth_values_are_compared),
+                                       cmocka_unit_test(an_entry_is_validated_once),
                                        cmocka_unit_test(the_bulk_is_merged_into_what_is_there),
                                        cmocka_unit_test(a_mistake_in_the_bulk_is_refused)};
     return cmocka_run_group_tests(tests, given_empty, forget_empty);
