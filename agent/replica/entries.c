@@ -124,6 +124,8 @@ static char *wrap(const struct unit *unit, const char *text)
 
 /*
  * Parse a configuration entry's XML.
+ * @param previous The entry to replace, or NULL. With one, the new entry gets the quick validation
+ *     at once, which spares the commit a copy.
  * @param[out] entry The new entry. It is NULL if `text` is NULL and the entry is a list instance.
  */
 static enum outcome parse(const struct schema *schema, const struct unit *unit, const char *text,
@@ -142,7 +144,8 @@ static enum outcome parse(const struct schema *schema, const struct unit *unit, 
                            LYD_PARSE_ONLY | LYD_PARSE_STRICT | LYD_PARSE_NO_STATE, 0, &tree);
     free(xml);
     if (!error && tree && tree->schema == unit->top && !tree->next)
-        return entry_new(unit, tree, previous, entry, err);
+        return previous ? entry_new_checked(schema, unit, tree, previous, entry, err)
+                        : entry_new(unit, tree, NULL, entry, err);
     lyd_free_all(tree);
     schema_refuse(schema, NULL, &cause, "An entry cannot be read.");
     return fail_unknown(error_message(&cause), err);
