@@ -62,11 +62,12 @@ static void check_record(struct steering *steering, struct steering_record *reco
     struct steering_service *service = record->service;
     struct steering_key key = steering_record_key(record);
     struct steering_order of_host;
-    bool configured = steering_is_configured(steering->agent, &key);
-    const bool is_typed =
+    const bool configured = steering_is_configured(steering->agent, &key);
+    const bool can_hold =
+        configured ||
         steering_can_hold(steering->agent, steering_typed(steering->agent), &key, record->order);
     bool leaves = record->order && record->order->kind == STEERING_ORDER_LEAVE;
-    bool keeps_order = leaves ? goes_on_leaving(steering, record) : configured || is_typed;
+    bool keeps_order = leaves ? goes_on_leaving(steering, record) : can_hold;
     keeps_order |=
         record->order && record->order->host && steering_follows_host(steering->agent, &key);
     /* The rollback of a pending commit brings the real server back, which must keep its order. */

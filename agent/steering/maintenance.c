@@ -65,12 +65,21 @@ static bool configures_order(const struct entry *server)
     return false;
 }
 
+/* @param service May be NULL. */
+static bool has_order(const struct steering_service *service)
+{
+    const struct steering_record *record = service ? service->records : NULL;
+    while (record && !record->order)
+        record = record->next_of_service;
+    return record;
+}
+
 static void check_servers(struct steering *steering, const struct entry *before,
                           const struct entry *after, bool elsewhere)
 {
     const char *name = leaf_value(after->node, "name");
     if (!steering->hosts.count && !configures_order(after) &&
-        !steering_table_service(&steering->table, name))
+        !has_order(steering_table_service(&steering->table, name)))
         return;
     CHILDREN(after->node, "real-server", real) {
         struct steering_key key = steering_key_of(real, name);
