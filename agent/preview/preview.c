@@ -79,7 +79,7 @@ void preview_add(struct preview *preview, enum effect_kind kind, bool loss,
                  const struct lyd_node *setting, const char *format, ...)
 {
     CLEANUP(text_free) struct text text = {0};
-    const unsigned member = 1U << preview->member;
+    const unsigned member = 1U << preview->member | preview->alike;
     va_list values;
     va_start(values, format);
     text_vprintf(&text, format, values);
@@ -227,6 +227,36 @@ static void ask_part(struct preview *preview, const struct preview_part *part)
     }
 }
 
+/* Whether a member has the same versions of a part's changed entries as preview->member. */
+static bool is_alike(struct preview *preview, const struct preview_part *part, size_t member)
+{
+    for (size_t i = 0; i < preview->change_count; i++) {
+        const struct change *change = &preview->changes[i];
+        if (!strcmp(change->unit->path, part->path) &&
+            (preview_node(preview, preview->before, change->before, member) !=
+                 preview_node(preview, preview->before, change->before, preview->member) ||
+             preview_node(preview, preview->after, change->after, member) !=
+                 preview_node(preview, preview->after, change->after, preview->member)))
+            return false;
+    }
+    return true;
+}
+
+static void ask_for_members(struct preview *preview, const struct preview_part *part)
+{
+    unsigned done = 0;
+    for (preview->member = 0; preview->member < preview->member_count; preview->member++) {
+        if (done & 1U << preview->member)
+            continue;
+        for (size_t i = preview->member + 1; part->is_uniform && i < preview->member_count; i++)
+            if (is_alike(preview, part, i))
+                preview->alike |= 1U << i;
+        ask_part(preview, part);
+        done |= preview->alike;
+        preview->alike = 0;
+    }
+}
+
 static void set_up(struct preview *preview, struct agent *agent, const struct snapshot *after)
 {
     *preview = (struct preview){.agent = agent, .after = after, .known = allocated(json_object())};
@@ -257,8 +287,7 @@ void preview_begin(struct preview *preview, struct agent *agent, const struct sn
     for (size_t i = 0; (ops = backend_known(i)); i++) {
         for (const struct preview_part *part = ops->preview; part; part = part->next) {
             add_grouped(preview, part);
-            for (preview->member = 0; preview->member < preview->member_count; preview->member++)
-                ask_part(preview, part);
+            ask_for_members(preview, part);
         }
     }
     preview->member = preview->self;

@@ -59,6 +59,7 @@ struct preview {
     struct node_addresses links; /**< The node's addresses, read on first use. */
     json_t *known;    /**< Maps a text to its effect's index, or to null if it is no news. */
     uint64_t ordered; /**< See readiness_ordered_entries(). */
+    unsigned alike;   /**< Further members that get the effects on `member`, a bit each. */
     bool recalls;     /**< Effects are those of the old configuration, and so no news. */
 };
 
@@ -70,6 +71,8 @@ struct preview_part {
     /** Add the settings of an enabled entry that cannot act on preview->member. Any thread. */
     void (*review)(struct preview *preview, const struct snapshot *snapshot,
                    const struct lyd_node *node);
+    /** Neither function depends on the member, so members with the same entries share one call. */
+    bool is_uniform;
     /** A list whose entries apply to those of `path` that their leaf-list "member" names. */
     const char *groups;
     /** The path of the engine's own rpc for previews, and an input of it to set to true. */

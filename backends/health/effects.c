@@ -103,5 +103,6 @@ const struct preview_part health_effects = {
     .path = "/noria-virtual-server:virtual-servers/virtual-server",
     .compare = compare,
     .review = review,
+    .is_uniform = true,
     .next = &volumes,
 };
