@@ -10,10 +10,12 @@
 #include "agent/datastore/lookup.h"
 #include "backends/health/service.h"
 
-/* The XML of the last check that was planned. Real servers mostly inherit the same check. */
-struct printed {
-    const struct lyd_node *config;
+/* What the last planned check says for any real server. Most inherit the same check. */
+struct pattern {
+    const struct lyd_node *node;
     char *xml; /* owned */
+    struct probe_wish wish;
+    struct health_check check;
 };
 
 /* What a virtual server says for all of its checks. */
@@ -27,20 +29,8 @@ struct defaults {
     bool log_failures;
     const char *address, *port; /* the virtual server's, or NULL */
     const char *mark;
-    struct printed *printed;
+    struct pattern *pattern;
 };
-
-/* @return The XML of a check's container, until the next call; NULL if out of memory. */
-static const char *xml_of_check(struct printed *printed, const struct lyd_node *config)
-{
-    if (printed->config == config)
-        return printed->xml;
-    free(printed->xml);
-    *printed = (struct printed){.config = config};
-    return lyd_print_mem(&printed->xml, config, LYD_XML, LYD_PRINT_SHRINK | LYD_PRINT_WD_ALL)
-               ? NULL
-               : printed->xml;
-}
 
 static uint64_t time_of(const struct lyd_node *node, const char *name, uint64_t otherwise)
 {
@@ -94,12 +84,13 @@ static enum outcome set_source(const struct lyd_node *check, const char *source,
                   source, check_address_text(&target->address, address));
 }
 
-/* Return the value of a check's leaf, or else of its real server's leaf, or else the fallback. */
-static const char *setting_of(const struct lyd_node *check, const struct lyd_node *real,
+/* Return the value of a check's leaf, else that in its real server's "health", else the fallback.
+ */
+static const char *setting_of(const struct lyd_node *check, const struct lyd_node *own,
                               const char *leaf, const char *fallback)
 {
     const char *value = leaf_value(check, leaf);
-    return value ? value : leaf_value_or(child_node(real, "health"), leaf, fallback);
+    return value ? value : leaf_value_or(own, leaf, fallback);
 }
 
 /* Where a check goes to: the check itself may say so, then its real server, then addresses. */
@@ -107,18 +98,19 @@ static enum outcome target_of(const struct lyd_node *check, const struct lyd_nod
                               const struct defaults *defaults, struct check_target *target,
                               struct error *err)
 {
-    const char *address = setting_of(check, real, "connect-address", leaf_value(real, "address"));
-    const char *port = setting_of(check, real, "connect-port", leaf_value(real, "port"));
-    const char *interface = setting_of(check, real, "bind-interface", NULL);
-    const char *mark = setting_of(check, real, "firewall-mark", NULL);
+    const struct lyd_node *own = child_node(real, "health");
+    const char *address = setting_of(check, own, "connect-address", leaf_value(real, "address"));
+    const char *port = setting_of(check, own, "connect-port", leaf_value(real, "port"));
+    const char *interface = setting_of(check, own, "bind-interface", NULL);
+    const char *mark = setting_of(check, own, "firewall-mark", NULL);
     if (!strcmp(port, "0") && defaults->port)
         port = defaults->port;
     *target = (struct check_target){.mark = mark ? (uint32_t)strtoul(mark, NULL, 10) : 0};
     if (interface)
         snprintf(target->interface, sizeof(target->interface), "%s", interface);
     socket_address_parse(address, (uint16_t)atoi(port), &target->address);
-    return set_source(check, setting_of(check, real, "bind-address", NULL),
-                      setting_of(check, real, "bind-port", NULL), target, err);
+    return set_source(check, setting_of(check, own, "bind-address", NULL),
+                      setting_of(check, own, "bind-port", NULL), target, err);
 }
 
 /* Why a check cannot go by way of the virtual address; NULL: it can. */
@@ -150,18 +142,19 @@ static enum outcome set_way(const struct lyd_node *check, const struct lyd_node 
                             const struct defaults *defaults, struct probe_wish *wish,
                             struct error *err)
 {
-    const struct lyd_node *from = leaf_value(check, "via") ? check : child_node(real, "health");
+    const struct lyd_node *own = child_node(real, "health");
+    const struct lyd_node *from = leaf_value(check, "via") ? check : own;
     struct check_target *target = &wish->target;
     if (!leaf_is(from, "via", "virtual-address") || (wish->checker->portless && from != check))
         return DONE;
     const char *inherited = leaf_value_or(defaults->entry->node, "forwarding-method", "nat");
     const char *method = leaf_value_or(real, "forwarding-method", inherited);
-    const char *address = setting_of(check, real, "connect-address", defaults->address);
+    const char *address = setting_of(check, own, "connect-address", defaults->address);
     const char *obstacle = find_obstacle(wish, method, address);
     if (obstacle)
         return check_refuse(from, "via", err,
                             "This check cannot go by way of the virtual address: %s.", obstacle);
-    bool port = setting_of(check, real, "connect-port", NULL);
+    bool port = setting_of(check, own, "connect-port", NULL);
     uint16_t number = socket_address_port(&target->address);
     socket_address_parse(leaf_value(real, "address"), number, &target->toward);
     if (!port && defaults->port && strcmp(defaults->port, "0") != 0)
@@ -186,43 +179,28 @@ static enum outcome refuse_port(const struct health_server *server, const struct
                   server_kind(server));
 }
 
-/* Return a reference to a leaf's text in libyang's dictionary. */
-static const char *share_text(const struct lyd_node *node, const char *leaf)
+static enum outcome read_pattern(const struct health_service *service, const struct lyd_node *check,
+                                 const struct defaults *defaults, struct error *err)
 {
-    const char *text = NULL;
-    if (lydict_insert(LYD_CTX(node), leaf_value(node, leaf), 0, &text))
-        out_of_memory();
-    return text;
-}
-
-static enum outcome add_check(struct health_server *server, const struct lyd_node *check,
-                              const struct lyd_node *real, const struct defaults *defaults,
-                              struct error *err)
-{
+    struct pattern *pattern = defaults->pattern;
     struct probe_wish wish = {
         .timing = probe_timing_of(check, &defaults->timing),
-        .server = server->address,
-        .server_port = leaf_value(real, "port"),
-        .virtual_name = server->service->name,
+        .virtual_name = service->name,
         .virtual_address = defaults->address ? defaults->address : defaults->mark,
         .virtual_port = defaults->port ? defaults->port : "0",
     };
-    struct health_check *added = &server->checks[server->check_count];
     wish.checker = probe_checker_of(check, &wish.config);
     if (!wish.checker)
         return fail(err, TAG_OPERATION_FAILED, NULL, "No checker knows this type of check.");
-    wish.xml = xml_of_check(defaults->printed, wish.config);
-    if (!wish.xml)
+    free(pattern->xml);
+    *pattern = (struct pattern){.wish = wish};
+    if (lyd_print_mem(&pattern->xml, wish.config, LYD_XML, LYD_PRINT_SHRINK | LYD_PRINT_WD_ALL) ||
+        !pattern->xml)
         return fail_memory(err);
-    enum outcome outcome = target_of(check, real, defaults, &wish.target, err);
-    if (outcome == DONE)
-        outcome = set_way(check, real, defaults, &wish, err);
-    if (outcome != DONE)
-        return outcome;
-    if (!socket_address_port(&wish.target.address) && !wish.checker->portless)
-        return refuse_port(server, check, err);
-    *added = (struct health_check){
-        .server = server,
+    pattern->node = check;
+    pattern->wish.xml = pattern->xml;
+    pattern->check = (struct health_check){
+        .name = leaf_value(check, "name"),
         .number = entry_row_number(defaults->entry, check),
         .rule = rule_of(check, &defaults->rule),
         .weight = CHECK_WEIGHT_NONE,
@@ -230,13 +208,35 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
         .subscriber.warmup = time_of(
             check, "warmup", defaults->has_warmup ? defaults->warmup : wish.timing.interval),
         .subscriber.is_eager = !defaults->has_warmup && !leaf_value(check, "warmup"),
-        .alpha = child_node(check, "alpha") ? leaf_flag(check, "alpha") : server->service->alpha,
+        .alpha = child_node(check, "alpha") ? leaf_flag(check, "alpha") : service->alpha,
         .log_failures = child_node(check, "log-all-failures") ? leaf_flag(check, "log-all-failures")
                                                               : defaults->log_failures,
     };
+    return DONE;
+}
+
+static enum outcome add_check(struct health_server *server, const struct lyd_node *check,
+                              const struct lyd_node *real, const struct defaults *defaults,
+                              struct error *err)
+{
+    if (defaults->pattern->node != check &&
+        read_pattern(server->service, check, defaults, err) != DONE)
+        return FAILED;
+    struct health_check *added = &server->checks[server->check_count];
+    struct probe_wish wish = defaults->pattern->wish;
+    wish.server = server->address;
+    wish.server_port = leaf_value(real, "port");
+    enum outcome outcome = target_of(check, real, defaults, &wish.target, err);
+    if (outcome == DONE)
+        outcome = set_way(check, real, defaults, &wish, err);
+    if (outcome != DONE)
+        return outcome;
+    if (!socket_address_port(&wish.target.address) && !wish.checker->portless)
+        return refuse_port(server, check, err);
+    *added = defaults->pattern->check;
+    added->server = server;
     added->by_way = wish.target.toward.any.sa_family != AF_UNSPEC;
     server->by_way = server->by_way || added->by_way;
-    added->name = share_text(check, "name");
     server->check_count++;
     return probe_acquire(server->service->engine, &wish, &added->subscriber.probe, err);
 }
@@ -267,7 +267,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     const bool inherits = server->sorry ? steering_sorry_inherits(defaults->entry->node, real)
                                         : !leaf_is(own, "inherit-checks", "false");
     const struct lyd_node *inherited = inherits ? defaults->health : NULL;
-    server->address = share_text(real, "address");
+    server->address = leaf_value(real, "address");
     server->port = (uint16_t)leaf_number(real, "port");
     server->weight = leaf_number_or(real, "weight", 1);
     server->inhibit = inhibits(own, server->service->inhibit);
@@ -389,7 +389,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
     /* A group is told by its first member. */
     const struct lyd_node *member = child_node(entry->node, "member");
     const struct lyd_node *served = member ? member : entry->node;
-    struct printed printed = {0};
+    struct pattern pattern = {0};
     struct defaults defaults = {
         .entry = entry,
         .health = health,
@@ -401,7 +401,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
         .address = leaf_value(served, "address"),
         .port = leaf_value(served, "port"),
         .mark = leaf_value(served, "firewall-mark"),
-        .printed = &printed,
+        .pattern = &pattern,
     };
     struct health_service *service = xcalloc(1, sizeof(*service));
     service->engine = engine;
@@ -420,7 +420,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
                                service->hook_user);
     if (outcome == DONE)
         outcome = fill_servers(service, entry->node, &defaults, err);
-    free(printed.xml);
+    free(pattern.xml);
     if (outcome != DONE) {
         service_free(service);
         return outcome;
@@ -445,17 +445,13 @@ void service_free(struct health_service *service)
 {
     if (!service)
         return;
-    const struct ly_ctx *ctx = service->engine->backend->schema->ctx;
     for (size_t i = 0; i < service->total_count; i++) {
         struct health_server *server = &service->servers[i];
-        for (size_t c = 0; c < server->check_count; c++) {
+        for (size_t c = 0; c < server->check_count; c++)
             probe_release(server->checks[c].subscriber.probe);
-            lydict_remove(ctx, server->checks[c].name);
-        }
         clear_history(server);
         free(server->checks);
         free(server->flap);
-        lydict_remove(ctx, server->address);
         free(server->notify_up);
         free(server->notify_down);
     }

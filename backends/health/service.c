@@ -85,6 +85,7 @@ static void carry_server(struct health_server *from, struct health_server *to)
     to->up_at = from->up_at;
     to->told = from->told;
     to->told_once = from->told_once && has_same_name(from->service, to->service);
+    to->is_quiet = from->is_quiet && has_same_name(from->service, to->service);
     if (to->flap && from->flap)
         *to->flap = *from->flap;
     to->history = from->history;

@@ -27,7 +27,7 @@
 struct health_check {
     struct probe_subscriber subscriber; /**< Holds a reference to the check's probe. */
     struct health_server *server;
-    const char *name; /**< A reference in libyang's dictionary. */
+    const char *name; /**< Borrowed from health_service.entry. */
     uint32_t number;  /**< Unique within the virtual server, and stable across commits. */
     struct verdict_rule rule;
     struct verdict_check verdict;
@@ -80,7 +80,7 @@ struct announcement;
 /** A real server or a sorry server that is checked. */
 struct health_server {
     struct health_service *service;
-    const char *address; /**< As configured. A reference in libyang's dictionary. */
+    const char *address; /**< As configured. Borrowed from health_service.entry. */
     uint32_t weight;     /**< As configured. */
     uint16_t port;
     bool sorry;     /**< A sorry server counts for no quorum, and has no hooks and no slow start. */
@@ -101,6 +101,7 @@ struct health_server {
     bool was_out;                   /**< server_is_out() before the orders were last read. */
     bool resumed;   /**< The server was down when its order ended, and no check has failed since. */
     bool told_once; /**< `told` is valid. */
+    bool is_quiet;  /**< Its conditions have been published, and were none. */
     bool is_down_told; /**< A trap has told that the server is down, and none that it is up. */
     int64_t since;     /**< When `health` last changed, in nanoseconds since 1970 UTC. */
     bool had_role;     /**< It was up when an order took it out. */

@@ -87,7 +87,7 @@ static void observe_certificates(const struct health_server *server,
     }
 }
 
-void publish_server_conditions(const struct health_server *server)
+void publish_server_conditions(struct health_server *server)
 {
     const struct health_engine *engine = server->service->engine;
     struct health_observation observation =
@@ -110,7 +110,14 @@ void publish_server_conditions(const struct health_server *server)
                                 &health_conditions.kinds[health_down_kind(&observation)],
                                 health_resource(&observation, resource), NULL, NULL);
     }
-    publish(engine, &observation);
+    struct judgement judgement = {.table = &health_conditions, .topic = observation.topic};
+    health_judge(&observation, &judgement);
+    /* A commit asks for all servers, and most have nothing to raise or to clear. */
+    const bool was_quiet = server->is_quiet;
+    server->is_quiet = !judgement.count;
+    if (!was_quiet || !server->is_quiet)
+        conditions_publish(engine->backend->agent, health_resource(&observation, resource),
+                           &judgement);
     tell_members(server->service, server, server->health == STEERING_DOWN);
 }
 

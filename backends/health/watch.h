@@ -9,7 +9,7 @@
 #include "backends/health/service.h"
 
 /** Publish whether a real server is down or flapping, and whether its certificate ends soon. */
-void publish_server_conditions(const struct health_server *server);
+void publish_server_conditions(struct health_server *server);
 
 /** Publish whether the quorum of a service is lost, with the last `answer`. */
 void publish_quorum_conditions(struct health_service *service);
