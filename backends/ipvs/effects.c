@@ -95,9 +95,22 @@ static const char *read_method(const struct lyd_node *real)
                          leaf_value_or(lyd_parent(real), "forwarding-method", "nat"));
 }
 
+static bool all_have_method(const struct lyd_node *server, const char *method)
+{
+    const char *inherited = leaf_value_or(server, "forwarding-method", "nat");
+    CHILDREN(server, "real-server", real)
+        if (strcmp(leaf_value_or(real, "forwarding-method", inherited), method) != 0)
+            return false;
+    return true;
+}
+
 static void check_methods(struct preview *preview, const struct lyd_node *old,
                           const struct lyd_node *new)
 {
+    const struct lyd_node *first = child_node(old, "real-server");
+    if (!first ||
+        (all_have_method(old, read_method(first)) && all_have_method(new, read_method(first))))
+        return;
     json_auto_t *used = json_object(); /* Its keys are addresses, alone and with their methods. */
     CHILDREN(old, "real-server", real) {
         AUTO_FREE char *key = xformat("%s %s", leaf_value(real, "address"), read_method(real));
@@ -114,6 +127,11 @@ static void check_methods(struct preview *preview, const struct lyd_node *old,
                         "are not set up for it will serve nobody.",
                         leaf_value(new, "name"), read_method(real));
     }
+}
+
+static void check_source_nat(struct preview *preview, const struct lyd_node *old,
+                             const struct lyd_node *new)
+{
     if (leaf_flag(old, "source-nat") && !leaf_flag(new, "source-nat"))
         preview_add(preview, EFFECT_FORWARDING, true, preview_setting(old, "source-nat"),
                     "Virtual server %s: without source-nat, the real servers need a route back "
@@ -192,6 +210,7 @@ static void check_endpoint(struct preview *preview, const struct endpoint *old,
             *checked = (struct preview_change){old->server, new->server};
             ipvs_compare_servers(preview, *checked);
             check_methods(preview, old->server, new->server);
+            check_source_nat(preview, old->server, new->server);
             check_reach(preview, old->server, new->server);
         }
         port = new->ports.last + 1U;
@@ -232,15 +251,21 @@ static void check_binding(struct preview *preview, struct preview_change change,
         preview_new_address(preview, new, address, interface, false);
 }
 
+static void compare_bindings(struct preview *preview, const struct preview_change *changes,
+                             size_t count)
+{
+    json_auto_t *bound = NULL;
+    for (size_t i = 0; i < count; i++)
+        check_binding(preview, changes[i], &bound);
+}
+
 static void compare(struct preview *preview, const struct preview_change *changes, size_t count)
 {
     struct endpoints before = {0}, after = {0};
     struct preview_change checked = {0};
-    json_auto_t *bound = NULL;
     for (size_t i = 0; i < count; i++) {
         add_endpoints(&before, changes[i].before);
         add_endpoints(&after, changes[i].after);
-        check_binding(preview, changes[i], &bound);
     }
     if (after.count)
         qsort(after.list, after.count, sizeof(*after.list), compare_endpoints);
@@ -264,4 +289,8 @@ static void review(struct preview *preview, const struct snapshot *snapshot,
                     leaf_value(server, "name"), scheduler);
 }
 
-const struct preview_part ipvs_effects = {.path = SERVERS, .compare = compare, .review = review};
+static const struct preview_part services = {
+    .path = SERVERS, .compare = compare, .review = review, .is_uniform = true};
+
+const struct preview_part ipvs_effects = {
+    .path = SERVERS, .compare = compare_bindings, .next = &services};
