@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <langinfo.h>
+#include <limits.h>
 #include <locale.h>
 #include <poll.h>
 #include <stdarg.h>
@@ -11,6 +12,8 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 #include <wchar.h>
+
+#include "view/format.h"
 
 struct terminal terminal;
 
@@ -55,16 +58,6 @@ bool terminal_end(void)
 }
 
 /*
- * Return whether a character is invisible but changes the appearance or position of other
- * characters, as bidirectional controls do.
- */
-static bool misleads(wchar_t letter)
-{
-    return (letter >= 0x200e && letter <= 0x200f) || (letter >= 0x2028 && letter <= 0x202e) ||
-           (letter >= 0x2066 && letter <= 0x2069) || letter == 0x061c || letter == 0xfeff;
-}
-
-/*
  * Return a copy of a text in which unprintable and misleading characters are replaced.
  * @param lines Whether to keep line breaks and tabs.
  */
@@ -81,7 +74,7 @@ static char *clean(const char *text, bool lines)
             *to++ = '?';
         } else if (letter == '\n' || letter == '\t' || letter == '\r') {
             *to++ = lines && letter != '\r' ? (char)letter : ' ';
-        } else if (wcwidth(letter) < 0 || misleads(letter)) {
+        } else if (wcwidth(letter) < 0 || format_misleading_length(text)) {
             *to++ = '?';
         } else {
             memcpy(to, text, length);
@@ -239,7 +232,7 @@ static int shrink(const struct table *table, int *widths, int way, int excess)
 static void fit(const struct table *table, int *widths, int excess)
 {
     excess = shrink(table, widths, SHRINK_SPARE, excess);
-    for (size_t i = 0; i < table->width && excess > 0; i++) {
+    for (size_t i = table->width; i-- && excess > 0;) {
         if (table->columns[i].shrinks != SHRINK_SPARE || !widths[i])
             continue;
         excess -= widths[i] + 2;
@@ -277,7 +270,7 @@ static char *take_line(struct cell *cell, const struct column *column, int width
         cell->text = NULL;
         return text;
     }
-    if (column->shrinks != SHRINK_WRAP) {
+    if (column->shrinks != SHRINK_WRAP && column->shrinks != SHRINK_WRAP_BELOW) {
         line = xformat("%.*s..", (int)fitting(text, width - 2), text);
         cell->text = NULL;
         free(text);
@@ -336,14 +329,18 @@ static void table_free(struct table *table)
 static void show_row(const struct table *table, const int *widths, struct cell *cells, int indent,
                      bool below)
 {
-    const struct cell *last = &cells[table->width - 1];
+    const struct column *column = &table->columns[table->width - 1];
+    struct cell *last = &cells[table->width - 1];
+    const int margin = column->shrinks == SHRINK_BELOW ? indent + widths[0] + 2 : indent + 2;
+    const int room = column->shrinks == SHRINK_BELOW ? INT_MAX : terminal.width - margin - 3;
     while (show_line(table, widths, cells, indent))
         ;
-    if (!below || !*cell_text(last))
-        return;
-    printf("%*s-> ", indent + widths[0] + 2, "");
-    put(last->colour, last->text);
-    putchar('\n');
+    for (const char *mark = "->"; below && *cell_text(last); mark = "  ") {
+        AUTO_FREE char *line = take_line(last, column, room);
+        printf("%*s%s ", margin, "", mark);
+        put(last->colour, line);
+        putchar('\n');
+    }
 }
 
 void table_show(struct table *table, int indent)
@@ -352,8 +349,9 @@ void table_show(struct table *table, int indent)
     AUTO_FREE struct cell *headings = xcalloc(table->width, sizeof(*headings));
     if (table_rows(table) && !terminal.mute) {
         int width = measure(table, widths) + indent, *last = &widths[table->width - 1];
+        const enum shrink way = table->columns[table->width - 1].shrinks;
         bool below = terminal.width && width > terminal.width &&
-                     table->columns[table->width - 1].shrinks == SHRINK_BELOW;
+                     (way == SHRINK_BELOW || way == SHRINK_WRAP_BELOW);
         if (below) {
             width -= *last + 2;
             *last = 0;

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "view/data.h"
 
@@ -129,6 +130,21 @@ struct format format_service(const struct lyd_node *server)
             break;
     }
     return result;
+}
+
+size_t format_misleading_length(const char *text)
+{
+    static const char *const ranges[][2] = {{"\u061c", "\u061c"},
+                                            {"\u200e", "\u200f"},
+                                            {"\u2028", "\u202e"},
+                                            {"\u2066", "\u2069"},
+                                            {"\ufeff", "\ufeff"}};
+    for (size_t i = 0; *text & 0x80 && i < COUNT(ranges); i++) {
+        const size_t length = strlen(ranges[i][0]);
+        if (strncmp(text, ranges[i][0], length) >= 0 && strncmp(text, ranges[i][1], length) <= 0)
+            return length;
+    }
+    return 0;
 }
 
 char *format_xml(const char *text)

@@ -48,6 +48,12 @@ struct format format_endpoint(const struct lyd_node *node);
 struct format format_service(const struct lyd_node *virtual_server);
 
 /**
+ * Return the length of a UTF-8 text's first character if it misleads, or else 0. Such a character
+ * is invisible, but changes the appearance or position of others, as bidirectional controls do.
+ */
+size_t format_misleading_length(const char *text);
+
+/**
  * Escape a text for use as the content of an XML element.
  * @return The escaped text, which the caller frees.
  */

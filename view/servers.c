@@ -12,6 +12,20 @@
 #define SERVERS "virtual-servers/virtual-server[name]"
 #define HEALTH "health/status/"
 #define OFFER "[{announce/oper-status=offered}, offered|{announce/oper-status?}, not offered]"
+#define SERVED_BY                                                                                  \
+    "[{" HEALTH "served-by=backup-pool}, backup pool serves|{" HEALTH                              \
+    "served-by=sorry-page}, sorry page]"
+
+/* The order in force on a real or sorry server. */
+#define ORDER                                                                                      \
+    "{order/kind!=leave}{order/kind?}[{order/drained=true}drained|{order/kind}][ "                 \
+    "{order/weight}][ by {order/owner}][ {order/since:age} ago][: {order/reason}]"
+
+/* Where a real server's place in the kernel's table does not follow from its check's result. */
+#define PLACE                                                                                      \
+    "[{" HEALTH "exception=kept}kept, |{" HEALTH "state=down}{oper-status=active}gets clients, |"  \
+    "{" HEALTH                                                                                     \
+    "state=down}|{oper-status=drained}no new clients, |{oper-status=withdrawn}no clients, ]"
 
 static void write_up(FILE *out, const struct view_row *row)
 {
@@ -27,7 +41,7 @@ static void write_up(FILE *out, const struct view_row *row)
 static const struct view_column server_columns[] = {
     {"VIRTUAL SERVER", "{name}", .ink = INK_NAME, .shrinks = SHRINK_CUT},
     {"ADDRESS", "{:service}", .shrinks = SHRINK_LATE},
-    {"STATE", "{*}" OFFER, .ink = INK_STATE},
+    {"STATE", "{*}" SERVED_BY OFFER, .ink = INK_STATE},
     {"UP", .cell = write_up},
     {"NEW/S", "{statistics/connection-rate:amount}", .right = true},
     {"IN/S", "{statistics/in-byte-rate:octets}", .right = true},
@@ -43,6 +57,8 @@ static const struct view_table tables[] = {
               "{" HEALTH "quorum-state=lost}quorum lost|{oper-status=no-real-server}no real server|"
               "{oper-status=active}{announce/exported=false}not exported|"
               "{!}{oper-status=active}serves|{oper-status}|{!}serves|unknown",
+     .off = "{oper-status=disabled}|{enabled=false}{oper-status=}",
+     .failed = "{" HEALTH "quorum-state=lost}|{oper-status=no-real-server}|{oper-status=absent}",
      .more = "",
      .columns = server_columns},
     {0},
@@ -60,20 +76,28 @@ const struct view_section view_servers = {
 
 size_t view_faulty_servers(const struct view_status *node_status, char **names, size_t most)
 {
+    /* The conditions of one virtual server are neighbours by their path. Mark the worst of each. */
+    AUTO_FREE bool *is_worst = xcalloc(node_status->count, sizeof(*is_worst));
+    const size_t above = strlen(SERVERS_PATH);
+    const struct view_condition *worst = NULL;
     size_t count = 0;
-    for (size_t i = 0; i < node_status->count && count < most; i++) {
-        const struct view_condition *condition = &node_status->conditions[i];
-        if (condition->tone < TONE_WARNING || !view_path_is_within(condition->path, SERVERS_PATH))
+    for (size_t i = 0; i < node_status->count; i++) {
+        const struct view_condition *at = node_status->by_path[i];
+        if (at->tone < TONE_WARNING || !view_path_is_within(at->path, SERVERS_PATH))
             continue;
-        const char *rest = condition->path + strlen(SERVERS_PATH);
-        char *name = xstrndup(rest, strcspn(rest, VIEW_STEP));
-        bool known = !*name;
-        for (size_t k = 0; k < count && !known; k++)
-            known = !strcmp(names[k], name);
-        if (known)
-            free(name);
-        else
-            names[count++] = name;
+        if (worst &&
+            !strncmp(worst->path, at->path, above + strcspn(at->path + above, VIEW_STEP) + 1)) {
+            if (worst < at)
+                continue;
+            is_worst[worst - node_status->conditions] = false;
+        }
+        worst = at;
+        is_worst[worst - node_status->conditions] = at->path[above];
+    }
+    for (size_t i = 0; i < node_status->count && count < most; i++) {
+        const char *path = node_status->conditions[i].path;
+        if (is_worst[i])
+            names[count++] = xstrndup(path + above, strcspn(path + above, VIEW_STEP));
     }
     return count;
 }
@@ -88,52 +112,44 @@ const char *view_find_check_error(const struct lyd_node *server)
 
 char *view_describe_sorry(const struct lyd_node *sorry)
 {
-    const char *state = data_is(sorry, "order/drained", "false") ? " drains"
-                        : data_find(sorry, "order/weight")       ? " has another weight"
-                        : data_find(sorry, "order")              ? " is drained"
-                        : data_is(sorry, HEALTH "state", "down") ? " is down"
-                        : data_is(sorry, HEALTH "state", "up")   ? " is up"
-                                                                 : "";
-    const char *error = view_find_check_error(sorry);
-    const char *use = !data_is(sorry, "in-use", "true")        ? ""
-                      : data_is(sorry, HEALTH "state", "down") ? " gets the clients"
-                                                               : " serves in their place";
-    return xformat("%s%s%s%s%s", state, *state && *use ? ", and" : "", use, *error ? ": " : "",
-                   error);
+    const struct view_row row = {.table = &view_real_servers, .object = sorry};
+    return view_text(&row,
+                     "[{" HEALTH "state!=unchecked} is {" HEALTH "state}[ ({" HEALTH
+                     "since:age})][{in-use=true}, and]]"
+                     "[{in-use=true}[{" HEALTH
+                     "state=down} gets the clients| serves in their place]][: {#WHY}][; {#ORDER}]");
 }
 
-/*
- * Write the WHY cell of a real server. It shows the reason that an operator gave for an order such
- * as a drain, or else the error of a failed health check.
- */
 static void write_why(FILE *out, const struct view_row *row)
 {
-    const char *why = data_text(row->object, "order/reason");
-    fputs(*why ? why : view_find_check_error(row->object), out);
+    fputs(view_find_check_error(row->object), out);
 }
 
 static const struct view_column real_columns[] = {
     {"REAL SERVER", "{:endpoint}", .ink = INK_NAME, .shrinks = SHRINK_LATE},
-    {"STATE", "{*}[{" HEALTH "exception=kept}, kept]", .ink = INK_STATE},
-    {"SINCE", "{order/since:age}|{enabled=false}|{" HEALTH "since:age}", .right = true},
-    {"WEIGHT", "{effective-weight}|{weight}", .right = true},
+    {"STATE", PLACE "{*}", .ink = INK_STATE},
+    {"SINCE", "{enabled=false}|{" HEALTH "since:age}", .right = true},
+    {"WEIGHT", "{effective-weight}|{oper-status=withdrawn}0|{weight}", .right = true},
     {"OPEN", "{statistics/active-connections}|{order/connections-left}", .right = true},
-    {"NEW/S", "{statistics/connection-rate:amount}", .right = true},
-    {"IN/S", "{statistics/in-byte-rate:octets}", .right = true},
-    {"OUT/S", "{statistics/out-byte-rate:octets}", .right = true},
+    {"NEW/S", "{statistics/connection-rate:amount}", .right = true, .shrinks = SHRINK_SPARE},
+    {"IN/S", "{statistics/in-byte-rate:octets}", .right = true, .shrinks = SHRINK_SPARE},
+    {"OUT/S", "{statistics/out-byte-rate:octets}", .right = true, .shrinks = SHRINK_SPARE},
     {"WHY", .cell = write_why, .shrinks = SHRINK_WRAP},
     {"TAGS", "{tag:all}", .shrinks = SHRINK_SPARE},
     {"DESCRIPTION", "{description}", .shrinks = SHRINK_SPARE},
+    {"ORDER", ORDER, .shrinks = SHRINK_WRAP_BELOW},
     {0},
 };
 
 const struct view_table view_real_servers = {
     .objects = SERVERS "/real-server[address][port]",
     .state = "{enabled=false}disabled[{order/kind=leave}, drains|{order/drained=false}, drains]|"
-             "{order/drained=true}drained|{order/kind}|"
              "{" HEALTH "flapping=true}flapping|{" HEALTH "exception=other-role}other role|"
              "{" HEALTH "exception=slow-start}slow start|{" HEALTH "state=down}down|"
-             "{oper-status=drained}weight 0|{oper-status=active}[{" HEALTH "state=up}up|unchecked]|"
-             "{oper-status}|{" HEALTH "state=up}up|unchecked",
+             "{oper-status!=active}{oper-status!=drained}{oper-status!=withdrawn}{oper-status}|"
+             "{" HEALTH "state=up}up|unchecked",
+    .off = "{oper-status=disabled}|{enabled=false}",
+    .failed = "{" HEALTH "state=down}{" HEALTH "exception!=other-role}|{oper-status=absent}",
+    .wording = WORD_BESIDE_ORDER,
     .columns = real_columns,
 };

@@ -55,6 +55,8 @@ static bool write_state(FILE *out, const struct view_row *row)
     AUTO_FREE char *own = view_text(row, table->state);
     const char *state = own;
     const struct view_condition *condition = row->standing.own;
+    if (condition && table->wording == WORD_BESIDE_ORDER && !strcmp(condition->nature, "ordered"))
+        condition = NULL;
     if (!condition && (table->wording == WORD_OF_PARTS || !*state))
         condition = row->standing.cause;
     /*
@@ -143,6 +145,19 @@ char *view_text(const struct view_row *row, const char *template)
     return view_cell(row, &(struct view_column){.text = template});
 }
 
+static bool holds(const struct view_row *row, const char *template)
+{
+    return template && template_write(NULL, template, write_leaf, row);
+}
+
+enum tone view_row_tone(const struct view_row *row)
+{
+    const enum tone tone = row->standing.tone;
+    if (tone <= TONE_WELL && holds(row, row->table->off))
+        return TONE_NOTED;
+    return tone == TONE_NONE && holds(row, row->table->failed) ? TONE_WARNING : tone;
+}
+
 /* Collecting rows. */
 
 /* The state of one walk from a top-level node down to the objects of a table. */
@@ -162,11 +177,10 @@ static void add_object(const struct walk *walk, const struct lyd_node *object, c
 {
     const char *const *parts = walk->table->parts;
     struct view_row row = {.table = walk->table, .object = object};
-    if (walk->table->when && !template_write(NULL, walk->table->when, write_leaf, &row))
+    if (walk->table->when && !holds(&row, walk->table->when))
         return;
     row.standing = view_standing_of(walk->node_status, path);
-    if (row.standing.tone == TONE_WELL && walk->table->well &&
-        !template_write(NULL, walk->table->well, write_leaf, &row))
+    if (row.standing.tone == TONE_WELL && walk->table->well && !holds(&row, walk->table->well))
         row.standing.tone = TONE_NONE;
     if (!parts[0]) {
         add_row(walk->rows, row);
@@ -223,7 +237,7 @@ void view_rows_add(struct view_rows *rows, const struct view_table *table,
 static int compare_rows(const void *a, const void *b)
 {
     const struct view_row *left = a, *right = b;
-    const enum tone one = left->standing.tone, other = right->standing.tone;
+    const enum tone one = view_row_tone(left), other = view_row_tone(right);
     if (one != other && (one >= TONE_WARNING || other >= TONE_WARNING))
         return one > other ? -1 : 1;
     return (left->place > right->place) - (left->place < right->place);

@@ -30,7 +30,9 @@ enum shrink {
     SHRINK_WRAP, /**< The text wraps to the next line. */
     /** Only for the last column: the text goes below the row, on one line for easy copying. */
     SHRINK_BELOW,
-    /** This column is narrowed first. If the table is still too wide, the column is left out. */
+    SHRINK_WRAP_BELOW, /**< The same, but the text wraps there. */
+    /** This column is narrowed first. If the table is still too wide, such columns are left out,
+       from the right. */
     SHRINK_SPARE,
     /** The text is truncated only after all other columns have reached their minimum width. */
     SHRINK_LATE,
@@ -61,6 +63,8 @@ enum wording {
      * the descendants have no rows of their own.
      */
     WORD_OF_PARTS,
+    /** Like WORD_REPLACES, but without an operator's order, which has a column of its own. */
+    WORD_BESIDE_ORDER,
 };
 
 struct view_row;
@@ -104,6 +108,11 @@ struct view_table {
      * placeholder of this template is missing.
      */
     const char *well;
+    /**
+     * Templates used as conditions, for view_row_tone(): the object is turned off, and the object's
+     * own data show a fault.
+     */
+    const char *off, *failed;
     enum wording wording;
     /**
      * If `more` is set, a long table may be truncated. The table then ends with a line such as "and
@@ -178,8 +187,8 @@ extern const struct view_table view_real_servers;
 const char *view_find_check_error(const struct lyd_node *server);
 
 /**
- * Return what follows a sorry server's address in a sentence, such as " is up". The text is empty
- * for an idle sorry server without checks. The caller frees it.
+ * Return what follows a sorry server's address in a sentence, such as " is up (3 min)". The text is
+ * empty for an idle sorry server without checks. The caller frees it.
  */
 char *view_describe_sorry(const struct lyd_node *sorry);
 
@@ -228,6 +237,12 @@ struct view_rows {
  */
 void view_rows_add(struct view_rows *rows, const struct view_table *table,
                    const struct lyd_node *top, const struct view_status *node_status);
+
+/**
+ * Return the severity by which a row is coloured and sorted. It is that of the node's status, but
+ * an object that is turned off is not green. If the status is hidden, the row's data show a fault.
+ */
+enum tone view_row_tone(const struct view_row *row);
 
 /**
  * Sort the rows with faults to the front, the most severe first. The other rows keep their order.

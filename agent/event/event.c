@@ -469,6 +469,14 @@ void events_stop(struct agent *agent)
 
 /* Past events. */
 
+uint64_t events_last_number(const struct agent *agent)
+{
+    pthread_mutex_lock(&agent->events->lock);
+    const uint64_t last = agent->events->last;
+    pthread_mutex_unlock(&agent->events->lock);
+    return last;
+}
+
 struct event_replay *event_replay_new(const struct event_subscriber *subscriber)
 {
     struct events *events = subscriber->events;

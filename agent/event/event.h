@@ -72,6 +72,9 @@ void event_emit(struct agent *agent, struct lyd_node *notification);
  */
 void event_emit_planned(struct agent *agent, struct lyd_node *notification, bool planned);
 
+/** Return the number of the newest event. Any thread. */
+uint64_t events_last_number(const struct agent *agent);
+
 /** Take another reference to an event, and return the event. */
 struct event *event_ref(struct event *event);
 

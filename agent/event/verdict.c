@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -117,6 +118,18 @@ static void add_orders(struct summary *summary, const struct findings *findings)
         add_words(summary, " and %zu more", more);
 }
 
+/* Count the other objects of an outage's area that have an outage, too. */
+static size_t count_further_outages(const struct findings *findings, const struct finding *first)
+{
+    json_auto_t *resources = json_object();
+    for (const struct finding *at = first;
+         at < findings->list + findings->count && at->status == NODE_CRITICAL; at++)
+        if (at->area == first->area && finding_is_outage(findings, at) &&
+            strcmp(at->resource, first->resource) != 0)
+            json_object_set_new_nocheck(resources, at->resource, json_true());
+    return json_object_size(resources);
+}
+
 static struct summary write_summary(const struct findings *findings)
 {
     const struct finding *outage = find_outage(findings);
@@ -125,6 +138,9 @@ static struct summary write_summary(const struct findings *findings)
     if (first && (first->status != NODE_WELL || first->nature == CONDITION_PENDING)) {
         add_words(&summary, "%s: ", headline_of(first, outage));
         add_named(&summary, first, first->nature == CONDITION_PENDING ? first->state : first->kind);
+        const size_t more = outage ? count_further_outages(findings, outage) : 0;
+        if (more)
+            add_words(&summary, " and %zu more", more);
     } else {
         add_words(&summary, "All is well");
         if (findings->unchecked)

@@ -10,10 +10,10 @@
 #include <unistd.h>
 
 #include "agent/access/access.h"
-#include "agent/datastore/lookup.h"
 #include "agent/http/logins.h"
 #include "agent/metrics/http_messages.h"
 #include "agent/metrics/pages.h"
+#include "agent/metrics/state.h"
 #include "agent/metrics/worker.h"
 #include "agent/program/companion.h"
 #include "base/background.h"
@@ -21,7 +21,6 @@
 #include "base/ipc.h"
 #include "base/log.h"
 
-#define METRICS "/noria-metrics:metrics"
 #define LOGINS_MOST 64  /* the most passwords that may wait to be checked */
 #define PAGES_MOST 2048 /* the most requests that may wait for a slow page */
 #define FULL_MS 1000    /* how long to wait for noria-http to read before a reply is dropped */
@@ -125,6 +124,8 @@ static void ask_for_login(struct exchange *exchange)
     if (exchange->page->reader == PAGE_FOR_SCRAPERS)
         end_with_note(exchange, 401, "WWW-Authenticate", "Bearer",
                       "Give the token that is configured: Authorization: Bearer TOKEN.\n");
+    else if (exchange->page->reader == PAGE_FOR_SCRIPTS && *exchange->texts[HTTP_AUTHORIZATION])
+        end_with_note(exchange, 403, NULL, NULL, "This login is not valid.\n");
     else
         end_with_note(exchange, 401, "WWW-Authenticate", "Basic realm=\"Noria\", charset=\"UTF-8\"",
                       "Log in as a user of the agent, or give the token as the password.\n");
@@ -181,10 +182,8 @@ static bool may_scrape(struct agent *agent, const char *user)
 {
     CLEANUP(access_end) struct access access = {0};
     CLEANUP(error_clear) struct error err = {0};
-    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
-    const struct lyd_node *top = lookup_container(agent->schema, running, METRICS);
-    return top && access_begin(agent, user, false, &access, &err) == DONE &&
-           access_reads(&access, top);
+    return access_begin(agent, user, false, &access, &err) == DONE &&
+           metrics_are_readable(agent, &access);
 }
 
 static void welcome(struct exchange *exchange)
@@ -264,7 +263,9 @@ static void look_at_client(struct exchange *exchange)
         log_notice(AREA_AGENT, "login from %s by HTTP failed: %s", exchange->texts[HTTP_HOST],
                    exchange->user ? "the password is not the token, and came without TLS"
                                   : "the token of the metrics is wrong");
-    if (!door.open || !exchange->user)
+    if (!door.open)
+        end_with_note(exchange, 503, "Retry-After", "1", "The server's settings are changing.\n");
+    else if (!exchange->user)
         ask_for_login(exchange);
     else if (exposed)
         end_with_note(exchange, 403, NULL, NULL,
@@ -413,11 +414,6 @@ void exchanges_rest(struct exchanges *exchanges)
     uv_mutex_unlock(&exchanges->quick);
 }
 
-void exchanges_notify_change(struct exchanges *exchanges, int64_t number)
-{
-    send_order(exchanges, HTTP_CHANGED, number);
-}
-
 static void on_silence_changed(void *arg, bool silent)
 {
     struct exchanges *all = arg;
@@ -449,8 +445,7 @@ static bool begin(struct exchanges *all)
     all->socket = companion_socket(all->process);
     fcntl(all->socket, F_SETFL, O_NONBLOCK);
     for (size_t i = 0; pages[i]; i++)
-        if (pages[i]->begin && !(all->data[i] = pages[i]->begin(all->agent, all)))
-            return false;
+        all->data[i] = xcalloc(1, pages[i]->data_size);
     return !uv_thread_create(&all->thread, hear, all);
 }
 
@@ -459,9 +454,11 @@ static void end(struct exchanges *all)
 {
     worker_free(all->checker);
     worker_free(all->slow);
-    for (size_t i = 0; pages[i]; i++)
+    for (size_t i = 0; pages[i]; i++) {
         if (pages[i]->end && all->data[i])
             pages[i]->end(all->data[i]);
+        free(all->data[i]);
+    }
     companion_end(all->process);
     logins_free(all->logins);
     if (all->stop >= 0)

@@ -62,12 +62,6 @@ void exchanges_rest(struct exchanges *exchanges);
 bool exchanges_is_silent(const struct exchanges *exchanges);
 
 /**
- * Tell the browsers that are connected to /events that something has changed. Any thread.
- * @param number Must increase with each call.
- */
-void exchanges_notify_change(struct exchanges *exchanges, int64_t number);
-
-/**
  * Stop noria-http, wait for the pages in progress, and free everything. Core thread. The argument
  * may be NULL.
  */

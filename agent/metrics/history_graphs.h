@@ -4,6 +4,7 @@
 #ifndef NORIA_METRICS_HISTORY_GRAPHS_H
 #define NORIA_METRICS_HISTORY_GRAPHS_H
 
+#include "agent/access/access.h"
 #include "agent/metrics/history.h"
 #include "agent/page/graph.h"
 
@@ -16,10 +17,11 @@ struct history_graphs {
 };
 
 /**
- * Connect to the history to read graphs. @return false if no history is kept, so that there are no
- * graphs.
+ * Connect to the history to read graphs. @return false if no history is kept, or the user may not
+ * read it.
  */
-bool history_graphs_begin(struct agent *agent, struct history_graphs *graphs);
+bool history_graphs_begin(struct agent *agent, const struct access *access,
+                          struct history_graphs *graphs);
 
 /** Close the connection. Call this even if history_graphs_begin() has returned false. */
 void history_graphs_end(struct history_graphs *graphs);

@@ -13,6 +13,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/metrics/history.h"
 #include "agent/metrics/sources.h"
+#include "agent/metrics/state.h"
 #include "agent/metrics/threshold.h"
 #include "base/clock.h"
 
@@ -56,10 +57,8 @@ static enum outcome check_access(struct agent *agent, const struct backend_call 
                                  struct error *err)
 {
     CLEANUP(access_end) struct access access = {0};
-    const struct lyd_node *top =
-        lookup_container(agent->schema, call->running, "/noria-metrics:metrics");
     enum outcome outcome = access_begin_for(agent, call->origin, &access, err);
-    if (outcome == DONE && top && !access_reads(&access, top))
+    if (outcome == DONE && !metrics_are_readable(agent, &access))
         outcome = refuse(err, TAG_ACCESS_DENIED, NULL, "You may not read the metrics.");
     return outcome;
 }

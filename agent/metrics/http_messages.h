@@ -27,7 +27,6 @@ enum http_message {
      * is sent as the body instead of the string HTTP_BODY.
      */
     HTTP_ANSWER,
-    HTTP_CHANGED, /**< Something has changed on the node. The number increases each time. */
 
     /* From noria-http. */
 
@@ -41,13 +40,10 @@ enum http_message {
 /** The positions of the strings in an HTTP_ANSWER message. */
 enum http_answer_text {
     HTTP_STATUS, /**< The status code, such as "200". */
-    HTTP_BODY,   /**< The body of a short reply, or HTTP_STREAM for a stream of change events. */
+    HTTP_BODY,   /**< The body of a short reply. */
     HTTP_LENGTH, /**< The attached file's size in bytes, or "" if there is no file. */
     HTTP_HEADERS,
 };
-
-/** The value of HTTP_BODY that makes noria-http send a stream of change events. */
-#define HTTP_STREAM "events"
 
 /**
  * The positions of the strings in an HTTP_ASK message. A string is "" if the client did not send

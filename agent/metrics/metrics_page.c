@@ -119,11 +119,6 @@ static bool answer(const struct page_request *request, struct page_answer *answe
 
 /* The page. */
 
-static void *begin(struct agent *agent, struct exchanges *exchanges)
-{
-    return xcalloc(KEPT_TEXTS, sizeof(struct written));
-}
-
 static void rest(void *data)
 {
     struct written *kept = data;
@@ -138,14 +133,13 @@ static void end(void *data)
     struct written *kept = data;
     for (size_t i = 0; i < KEPT_TEXTS; i++)
         forget(&kept[i]);
-    free(kept);
 }
 
 const struct page metrics_page = {
     .path = "/metrics",
     .reader = PAGE_FOR_SCRAPERS,
     .answer = answer,
-    .begin = begin,
+    .data_size = KEPT_TEXTS * sizeof(struct written),
     .rest = rest,
     .end = end,
 };

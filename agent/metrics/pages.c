@@ -13,7 +13,7 @@
 
 const struct page *const pages[] = {
     &status_page,
-    &events_page,
+    &changes_page,
     &metrics_page,
     NULL,
 };

@@ -9,8 +9,6 @@
 #include "agent/core/agent.h"
 #include "base/text.h"
 
-struct exchanges;
-
 /** Who may read a page. */
 enum page_reader {
     /**
@@ -23,6 +21,8 @@ enum page_reader {
      * has no right to read by NETCONF are left out of the page.
      */
     PAGE_FOR_USERS,
+    /** The same, but a wrong login gets the status 403, on which a browser opens no dialogue. */
+    PAGE_FOR_SCRIPTS,
 };
 
 /** The maximum number of headers in a reply. */
@@ -44,7 +44,7 @@ struct page_answer {
 /** A request for a page, from a client that may read it. */
 struct page_request {
     struct agent *agent;
-    void *data;       /**< What the page's begin() returned. */
+    void *data;       /**< The page's private data. */
     const char *user; /**< The logged-in user, or NULL if no login was needed. */
     /**
      * True if the client needed no login, for example because it has the bearer token. NETCONF's
@@ -66,14 +66,10 @@ struct page {
      * memory.
      */
     bool (*answer)(const struct page_request *request, struct page_answer *answer);
-    /**
-     * Create and return the page's private data, or return NULL if the page cannot be served. This
-     * callback is optional.
-     */
-    void *(*begin)(struct agent *agent, struct exchanges *exchanges);
+    size_t data_size; /**< The size of the page's private data, which begin as zeros. */
     /** Free cached data that no client has used for a while. May be NULL. */
     void (*rest)(void *data);
-    /** Free what begin() made; may be NULL. */
+    /** Free what the private data own. May be NULL. */
     void (*end)(void *data);
 };
 
@@ -82,7 +78,7 @@ extern const struct page *const pages[];
 #define PAGES_MAX 8
 
 /* Each page is defined in a file of its own. */
-extern const struct page metrics_page, status_page, events_page;
+extern const struct page metrics_page, status_page, changes_page;
 
 /** Add a header. */
 void page_header(struct page_answer *answer, const char *name, const char *value);

@@ -10,7 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/access/access.h"
 #include "agent/core/state.h"
+#include "agent/datastore/lookup.h"
 #include "agent/metrics/sources.h"
 
 #define NAME_SIZE 128
@@ -97,4 +99,11 @@ enum outcome metrics_operational(struct backend *backend, const struct state_req
             metric_sources_each(backend->agent, add_source, &reading);
     }
     return DONE;
+}
+
+bool metrics_are_readable(struct agent *agent, const struct access *access)
+{
+    AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);
+    const struct lyd_node *top = lookup_container(agent->schema, running, "/noria-metrics:metrics");
+    return top && access_reads(access, top);
 }

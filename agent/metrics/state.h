@@ -10,4 +10,9 @@
 enum outcome metrics_operational(struct backend *backend, const struct state_request *request,
                                  struct error *err);
 
+struct access;
+
+/** Whether a user may read the metrics. /metrics and the history need that right. Any thread. */
+bool metrics_are_readable(struct agent *agent, const struct access *access);
+
 #endif

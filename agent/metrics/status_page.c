@@ -36,9 +36,13 @@ static enum outcome make(struct made *made, struct agent *agent, const char *use
     free(made->user);
     made->user = xstrdup(user);
     made->html.may_fail = true;
+    CLEANUP(access_end) struct access access = {0};
     struct history_graphs graphs;
-    bool kept = history_graphs_begin(agent, &graphs);
-    enum outcome outcome = page_write(agent, user, kept ? &graphs.graphs : NULL, &made->html, err);
+    enum outcome outcome = access_begin(agent, user ? user : "", !user, &access, err);
+    if (outcome != DONE)
+        return outcome;
+    const bool kept = history_graphs_begin(agent, &access, &graphs);
+    outcome = page_write(agent, &access, kept ? &graphs.graphs : NULL, &made->html, err);
     history_graphs_end(&graphs);
     made->since = uv_hrtime();
     if (outcome != DONE)
@@ -64,17 +68,11 @@ static bool answer(const struct page_request *request, struct page_answer *answe
     return page_text(request, "text/html; charset=utf-8", &copy, answer);
 }
 
-static void *begin(struct agent *agent, struct exchanges *exchanges)
-{
-    return xcalloc(1, sizeof(struct made));
-}
-
 static void end(void *data)
 {
     struct made *made = data;
     text_free(&made->html);
     free(made->user);
-    free(made);
 }
 
 const struct page status_page = {
@@ -82,6 +80,6 @@ const struct page status_page = {
     .reader = PAGE_FOR_USERS,
     .slow = true,
     .answer = answer,
-    .begin = begin,
+    .data_size = sizeof(struct made),
     .end = end,
 };

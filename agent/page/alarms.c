@@ -7,13 +7,13 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/page/page.h"
+#include "base/clock.h"
 #include "base/path_name.h"
 #include "view/data.h"
 #include "view/format.h"
 
-#define ALARMS_MOST 30    /* the most rows in a section */
-#define NAMES_MOST 6      /* the most resources that one row names */
-#define COMPARED_MOST 500 /* the most alarms that are searched for duplicates */
+#define ALARMS_MOST 30 /* the most rows in a section */
+#define NAMES_MOST 6   /* the most resources that one row names */
 
 static const char *const severities[] = {"critical", "major", "minor", "warning", "indeterminate"};
 #define SEVERITIES COUNT(severities)
@@ -32,79 +32,82 @@ static size_t severity_of(const struct lyd_node *alarm)
     return severity;
 }
 
-/* Whether two alarms are both active and have the same type, text and severity. */
-static bool says_the_same(const struct lyd_node *a, const struct lyd_node *b)
+/* An active alarm. */
+struct listed {
+    const struct lyd_node *node; /* NULL once a row shows the alarm. */
+    size_t severity;
+    int64_t raised;
+    struct format age;
+};
+
+/* The most severe alarm comes first, and then the newest. */
+static int compare_alarms(const void *a, const void *b)
 {
-    return leaf_is(a, "is-cleared", "false") && leaf_is(b, "is-cleared", "false") &&
-           !strcmp(leaf_value_or(a, "alarm-type-id", ""), leaf_value_or(b, "alarm-type-id", "")) &&
-           !strcmp(leaf_value_or(a, "alarm-text", ""), leaf_value_or(b, "alarm-text", "")) &&
-           severity_of(a) == severity_of(b);
+    const struct listed *one = a, *other = b;
+    if (one->severity != other->severity)
+        return one->severity < other->severity ? -1 : 1;
+    return (one->raised < other->raised) - (one->raised > other->raised);
 }
 
-static bool repeats_earlier(const struct lyd_node *list, const struct lyd_node *alarm)
+/* Whether two alarms differ only in their resource, as far as a row shows. */
+static bool says_the_same(const struct listed *one, const struct listed *other)
 {
-    size_t looked = 0;
-    CHILDREN(list, "alarm", before) {
-        if (before == alarm || looked++ == COMPARED_MOST)
-            return false;
-        if (says_the_same(before, alarm))
-            return true;
-    }
-    return false;
+    return other->node && one->severity == other->severity &&
+           !strcmp(one->age.text, other->age.text) &&
+           data_is(other->node, "alarm-type-id", data_text(one->node, "alarm-type-id")) &&
+           data_is(other->node, "alarm-text", data_text(one->node, "alarm-text"));
 }
 
-/*
- * Write the alarm's resource name, and those of all later alarms with the same type, text and
- * severity.
- */
-static void put_names(struct page_writer *page, const struct lyd_node *alarm)
+/* Write one row for the first alarm and all that say the same. Return their number. */
+static size_t put_alarm(struct page_writer *page, struct listed *alarms, size_t count)
 {
-    size_t count = 0, looked = 0;
-    for (const struct lyd_node *other = alarm; other && looked++ < COMPARED_MOST;
-         other = next_of_name(other)) {
-        if (!says_the_same(alarm, other) || ++count > NAMES_MOST)
-            continue;
-        text_add_string(&page->body, count > 1 ? ", " : "");
-        put_name(page, data_text(other, "resource"), data_text(other, "alarm-type-qualifier"));
-    }
-    if (count > NAMES_MOST)
-        html_put(&page->body, " and %s more", show("%zu", count - NAMES_MOST).text);
-}
-
-static void put_alarm(struct page_writer *page, const struct lyd_node *alarm, size_t severity)
-{
+    const struct listed first = *alarms;
+    size_t shared = 0;
     html_put(&page->body,
              "<li class=\"row %s\"><span class=\"badge\">%s</span><div><p class=\"what\">",
-             page_class(severity ? TONE_WARNING : TONE_CRITICAL), severities[severity]);
-    put_names(page, alarm);
+             page_class(first.severity ? TONE_WARNING : TONE_CRITICAL), severities[first.severity]);
+    for (struct listed *at = alarms; at < alarms + count; at++) {
+        const struct lyd_node *alarm = says_the_same(&first, at) ? TAKE(at->node) : NULL;
+        if (!alarm || ++shared > NAMES_MOST)
+            continue;
+        text_add_string(&page->body, shared > 1 ? ", " : "");
+        put_name(page, data_text(alarm, "resource"), data_text(alarm, "alarm-type-qualifier"));
+    }
+    if (shared > NAMES_MOST)
+        html_put(&page->body, " and %s more", show("%zu", shared - NAMES_MOST).text);
     html_put(&page->body,
              " <span class=\"type\">%s</span></p><p>%s</p></div>"
              "<span class=\"age\" title=\"Since %s\">%s</span></li>",
-             data_identity(alarm, "alarm-type-id"), leaf_value_or(alarm, "alarm-text", ""),
-             leaf_value_or(alarm, "last-raised", ""),
-             format_age(leaf_value_or(alarm, "last-raised", "")).text);
+             data_identity(first.node, "alarm-type-id"), data_text(first.node, "alarm-text"),
+             data_text(first.node, "last-raised"), first.age.text);
+    return shared;
 }
 
 void page_put_alarms(struct page_writer *page)
 {
-    const struct lyd_node *list = child_node(page->state->alarms, "alarm-list");
-    CHILDREN(list, "alarm", alarm)
-        page->alarms += leaf_is(alarm, "is-cleared", "false");
-    if (!page->alarms)
+    AUTO_FREE struct listed *alarms = NULL;
+    size_t room = 0, rows = 0, shown = 0;
+    DATA_FOR(page->state->alarms, "alarm-list/alarm", alarm) {
+        if (!leaf_is(alarm, "is-cleared", "false"))
+            continue;
+        const char *raised = data_text(alarm, "last-raised");
+        struct listed listed = {alarm, severity_of(alarm), .age = format_age(raised)};
+        clock_of_text(raised, &listed.raised);
+        ARRAY_APPEND(alarms, page->alarms, room, listed);
+    }
+    if (!alarms)
         return;
+    qsort(alarms, page->alarms, sizeof(*alarms), compare_alarms);
     page_begin_section(page, "alarms", "Alarms", show("%zu", page->alarms).text);
     text_add_string(&page->body, "<ul>");
-    size_t shown = 0;
-    for (size_t severity = 0; severity < SEVERITIES; severity++)
-        CHILDREN(list, "alarm", alarm)
-            if (leaf_is(alarm, "is-cleared", "false") && severity_of(alarm) == severity &&
-                !repeats_earlier(list, alarm) && shown++ < ALARMS_MOST)
-                put_alarm(page, alarm, severity);
-    text_add_string(&page->body, "</ul>");
-    if (shown > ALARMS_MOST)
-        html_put(&page->body, "<p class=\"more\">and %s more: <code>noria alarms</code></p>",
-                 show("%zu", shown - ALARMS_MOST).text);
-    text_add_string(&page->body, "</section>");
+    for (size_t i = 0; i < page->alarms; i++)
+        if (alarms[i].node && rows++ < ALARMS_MOST)
+            shown += put_alarm(page, alarms + i, page->alarms - i);
+    if (shown < page->alarms)
+        html_put(&page->body,
+                 "<li class=\"more\">and %s more alarms: <code>noria alarms</code></li>",
+                 show("%zu", page->alarms - shown).text);
+    text_add_string(&page->body, "</ul></section>");
 }
 
 static void put_conditions(struct page_writer *page, bool notes)
@@ -131,7 +134,7 @@ static void put_conditions(struct page_writer *page, bool notes)
                  notes ? condition->state : condition->kind, condition->text);
     }
     if (count > ALARMS_MOST)
-        text_add_string(&page->body, "<li class=\"more\">and more: <code>noria</code></li>");
+        page_put_more(page, count - ALARMS_MOST, notes ? 0 : count - ALARMS_MOST, "", "status");
     if (count)
         text_add_string(&page->body, "</ul></section>");
 }

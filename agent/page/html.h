@@ -11,13 +11,8 @@
 #include "base/text.h"
 
 /**
- * Append text with HTML's special characters escaped. It is safe in elements and in quoted
- * attributes.
- */
-void html_escape(struct text *html, const char *text);
-
-/**
- * Append HTML with escaped strings inserted.
+ * Append HTML with escaped strings inserted. They are safe in elements and in quoted attributes.
+ * A misleading character becomes "?", as on a terminal.
  * @param format HTML in which each "%s" takes a string argument and escapes it. A NULL argument
  *     counts as "". "%%" gives "%", and there are no other conversions.
  */
@@ -28,10 +23,6 @@ struct shown {
     char text[160];
 };
 
-/** Format a number with few digits, such as "12.3 k". */
-struct shown show_amount(double number);
-/** Format a number of bytes, such as "1.2 MiB". */
-struct shown show_octets(double number);
 /** Format a short string like printf(). A result that is too long is truncated. */
 struct shown show(const char *format, ...) __attribute__((format(printf, 1, 2)));
 

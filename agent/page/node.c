@@ -1,28 +1,34 @@
 /*
  * The status page's section about the node itself: tiles that each show a figure and its graph.
  */
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/core/metric.h"
-#include "agent/node/metrics.h"
 #include "agent/page/page.h"
+#include "base/cleanup_tree.h"
+#include "view/data.h"
 
 #define INTERFACES_MOST 4
 #define FULL 0.9 /* a file system fuller than this fraction gets a warning */
 
-/*
- * Open a tile (a box on the status page) that shows `value` with the explanation `about`. The
- * caller may add a graph before end_tile().
- */
-static void begin_tile(struct page_writer *page, enum tone tone, const char *title,
-                       const char *value, const char *about)
+/* A box with a figure. */
+struct tile {
+    const char *title, *figure, *about;
+    bool warns;
+};
+
+/* Open a tile. The caller may add a graph before end_tile(). */
+static void begin_tile(struct page_writer *page, struct tile tile)
 {
+    if (!page->tiles++) {
+        page_begin_section(page, "node", "This node", NULL);
+        text_add_string(&page->body, "<dl>");
+    }
     html_put(&page->body,
              "<div class=\"tile %s\"><dt>%s</dt><dd><span class=\"figure\">%s</span> "
              "<span class=\"where\">%s</span>",
-             page_class(tone), title, value, about);
+             page_class(tile.warns ? TONE_WARNING : TONE_WELL), tile.title, tile.figure,
+             tile.about);
 }
 
 static void end_tile(struct page_writer *page)
@@ -30,137 +36,114 @@ static void end_tile(struct page_writer *page)
     text_add_string(&page->body, "</dd></div>");
 }
 
-/*
- * Return the index of the named metric in the source's table, or -1 if the source has no such
- * metric.
- */
-static int column_of(const struct metric_source *source, const char *name)
+/* Return a metric's value for the resource of another metric's sample, or -1 if it has none. */
+static double value_for(const struct lyd_node *metrics, const struct lyd_node *sample)
 {
-    for (int i = 0; source->metrics[i].name; i++)
-        if (!strcmp(source->metrics[i].name, name))
-            return i;
-    return -1;
+    struct lyd_node *own = NULL;
+    if (sample)
+        lyd_find_sibling_first(lyd_child(data_find(metrics, "metric")), sample, &own);
+    return data_find(own, "number") ? strtod(data_text(own, "number"), NULL) : -1;
 }
 
-static double value_of(const struct metric_table *table, size_t row, const char *metric)
+/* Return the value of a metric that has one resource, or -1. */
+static double read_value(const struct page_writer *page, const char *name)
 {
-    int column = column_of(table->source, metric);
-    return column >= 0 && row < table->count ? table->values[row * table->width + (size_t)column]
-                                             : NAN;
-}
-
-static struct metric_table read_table(struct page_writer *page, const struct metric_source *source)
-{
-    struct metric_table table = {.source = source};
-    CLEANUP(error_clear) struct error err = {0};
-    while (source->metrics[table.width].name)
-        table.width++;
-    if (source->read(NULL, page->state->parts[0].running, &table, &err) != DONE)
-        table.count = 0;
-    return table;
+    AUTO_TREE struct lyd_node *metrics = page_state_read_metric(page->state, name);
+    return value_for(metrics, data_find(metrics, "metric/sample"));
 }
 
 static void put_load(struct page_writer *page)
 {
-    CLEANUP(metric_table_free) struct metric_table table = read_table(page, &node_source);
-    double load = value_of(&table, 0, "load1"), processors = value_of(&table, 0, "processors");
-    if (!isnan(load)) {
-        begin_tile(page, TONE_WELL, "Load", show("%.2f", load).text,
-                   processors > 0
-                       ? show("on %g processor%s", processors, processors > 1 ? "s" : "").text
-                       : "");
-        page_put_graph(page, "node", "", "load1", "Load of the node");
-        end_tile(page);
-    }
+    const double load = read_value(page, "node-load1"), count = read_value(page, "node-processors");
+    if (load < 0)
+        return;
+    const struct shown about = show("on %g processor%s", count, count > 1 ? "s" : "");
+    begin_tile(
+        page, (struct tile){"Load", show("%.2f", load).text, .about = count > 0 ? about.text : ""});
+    page_put_graph(page, "node", "", "load1", (struct page_unit){0});
+    end_tile(page);
 }
 
 static void put_memory(struct page_writer *page)
 {
-    CLEANUP(metric_table_free) struct metric_table table = read_table(page, &node_memory_source);
-    double total = value_of(&table, 0, "total-bytes"),
-           left = value_of(&table, 0, "available-bytes");
-    if (total > 0 && left >= 0) {
-        begin_tile(page, TONE_WELL, "Memory free", show("%.0f %%", 100 * left / total).text,
-                   show("%s of %s", show_octets(left).text, show_octets(total).text).text);
-        page_put_graph(page, "node-memory", "", "available-bytes", "Memory that is free");
-        end_tile(page);
-    }
+    const double total = read_value(page, "node-memory-total-bytes");
+    const double left = read_value(page, "node-memory-available-bytes");
+    if (total <= 0 || left < 0)
+        return;
+    const struct shown about =
+        show("%s of %s", chart_label(left, true).text, chart_label(total, true).text);
+    begin_tile(page, (struct tile){"Memory free", show("%.0f %%", 100 * left / total).text,
+                                   .about = about.text});
+    page_put_graph(page, "node-memory", "", "available-bytes", (struct page_unit){.octets = true});
+    end_tile(page);
 }
 
 /* Write the tile for the fullest writable file system. */
 static void put_disk(struct page_writer *page)
 {
-    CLEANUP(metric_table_free)
-    struct metric_table table = read_table(page, &node_file_system_source);
-    size_t label_count = 0;
-    const char *label = table.labels, *fullest = NULL;
-    double most = -1, room = 0;
-    while (table.source->labels[label_count])
-        label_count++;
-    for (size_t i = 0; i < table.count; i++) {
-        double size = value_of(&table, i, "size-bytes"),
-               left = value_of(&table, i, "available-bytes");
-        const char *name = label;
-        for (size_t k = 0; k < label_count; k++) {
-            if (!strcmp(table.source->labels[k], "mountpoint"))
-                name = label;
-            label += strlen(label) + 1;
-        }
-        if (!(size > 0) || value_of(&table, i, "read-only") > 0 || 1 - left / size <= most)
+    const struct page_state *state = page->state;
+    AUTO_TREE struct lyd_node *sizes = page_state_read_metric(state, "node-file-system-size-bytes");
+    AUTO_TREE struct lyd_node *rooms =
+        page_state_read_metric(state, "node-file-system-available-bytes");
+    AUTO_TREE struct lyd_node *locks = page_state_read_metric(state, "node-file-system-read-only");
+    const struct lyd_node *fullest = NULL;
+    double most = -1;
+    DATA_FOR(sizes, "metric/sample", disk) {
+        const double size = value_for(sizes, disk), left = value_for(rooms, disk);
+        if (size <= 0 || left < 0 || value_for(locks, disk) > 0 || 1 - left / size <= most)
             continue;
         most = 1 - left / size;
-        room = left;
-        fullest = name;
+        fullest = disk;
     }
-    if (fullest) {
-        begin_tile(page, most > FULL ? TONE_WARNING : TONE_WELL, "Fullest disk",
-                   show("%.0f %%", 100 * most).text,
-                   show("%s, %s free", fullest, show_octets(room).text).text);
-        end_tile(page);
-    }
+    if (!fullest)
+        return;
+    const struct shown about = show("%.120s, %s free", data_text(fullest, "resource"),
+                                    chart_label(value_for(rooms, fullest), true).text);
+    begin_tile(page, (struct tile){"Fullest disk", show("%.0f %%", 100 * most).text, about.text,
+                                   most > FULL});
+    end_tile(page);
 }
 
 /*
- * Write the tile with an interface's traffic rates, and return whether there was data. The rates
- * come from the graphs' history, because the live metrics are only counters.
+ * Write the tile with one rate of an interface, and return whether there was data. The rate comes
+ * from the history, because the live metrics are only counters.
  */
-static bool put_interface(struct page_writer *page, const char *name)
+static bool put_traffic(struct page_writer *page, const char *interface, const char *direction)
 {
-    struct page_graph in, out;
-    const struct page_graphs *graphs = page->graphs;
-    if (!graphs->find(graphs->arg, "node-interface", name, "received-bytes", &in) ||
-        !graphs->find(graphs->arg, "node-interface", name, "sent-bytes", &out) ||
-        isnan(page_graph_last(&in)) || isnan(page_graph_last(&out)))
+    struct page_graph graph;
+    if (!page->graphs->find(page->graphs->arg, "node-interface", interface,
+                            show("%s-bytes", direction).text, &graph))
         return false;
-    begin_tile(page, TONE_WELL, show("Network %s", name).text,
-               show("%s/s", show_octets(page_graph_last(&in)).text).text,
-               show("in, %s/s out", show_octets(page_graph_last(&out)).text).text);
-    page_graph_draw(&page->body, &in, show("Octets received a second by %s", name).text, 0);
+    const bool known = graph.now >= 0;
+    const struct shown rate = show("%s/s", chart_label(known ? graph.now : 0, true).text);
+    begin_tile(page, (struct tile){
+                         show("%s %s", interface, direction).text, known ? rate.text : "unknown",
+                         .about = known ? "recent average" : "the history has no current value"});
+    page_graph_draw(&page->body, &graph.chart, (struct page_unit){true, "/s"});
     end_tile(page);
     return true;
 }
 
 static void put_interfaces(struct page_writer *page)
 {
-    CLEANUP(metric_table_free) struct metric_table table = read_table(page, &node_interface_source);
-    const char *label = table.labels;
+    AUTO_TREE struct lyd_node *links = page_state_read_metric(page->state, "node-interface-up");
     size_t shown = 0;
-    for (size_t i = 0; page->graphs && i < table.count && shown < INTERFACES_MOST; i++) {
-        if (strcmp(label, "lo") != 0 && value_of(&table, i, "up") > 0)
-            shown += put_interface(page, label);
-        label += strlen(label) + 1;
+    DATA_FOR(links, "metric/sample", link) {
+        const char *name = data_text(link, "resource");
+        if (shown == INTERFACES_MOST || !strcmp(name, "lo") || value_for(links, link) <= 0)
+            continue;
+        shown += put_traffic(page, name, "received");
+        put_traffic(page, name, "sent");
     }
 }
 
 void page_put_node(struct page_writer *page)
 {
-    if (!page->state->metrics)
-        return;
-    page_begin_section(page, "node", "This node", NULL);
-    text_add_string(&page->body, "<dl>");
     put_load(page);
     put_memory(page);
     put_disk(page);
-    put_interfaces(page);
-    text_add_string(&page->body, "</dl></section>");
+    if (page->graphs)
+        put_interfaces(page);
+    if (page->tiles)
+        text_add_string(&page->body, "</dl></section>");
 }

@@ -26,27 +26,19 @@ const char *page_class(enum tone tone)
     return classes[tone];
 }
 
-bool page_put_graph(struct page_writer *page, const char *kind, const char *resource,
-                    const char *metric, const char *label)
+void page_put_graph(struct page_writer *page, const char *kind, const char *resource,
+                    const char *metric, struct page_unit unit)
 {
     struct page_graph graph;
-    const struct page_graphs *graphs = page->graphs;
-    if (!graphs || !graphs->find(graphs->arg, kind, resource, metric, &graph) ||
-        page_graph_most(&graph) <= 0)
-        return false;
-    page_graph_draw(
-        &page->body, &graph,
-        show("%s, %s; at most %s", label, graphs->period, show_amount(page_graph_most(&graph)).text)
-            .text,
-        0);
-    return true;
+    if (page->graphs && page->graphs->find(page->graphs->arg, kind, resource, metric, &graph))
+        page_graph_draw(&page->body, &graph.chart, unit);
 }
 
 void page_begin_section(struct page_writer *page, const char *id, const char *title,
                         const char *count)
 {
-    html_put(&page->links, "<li><a href=\"#%s\">%s</a></li>", id, title);
-    /* With a tabindex, a link moves the focus to its section, where a redraw can restore it. */
+    html_put(&page->links, "<li id=\"to-%s\"><a href=\"#%s\">%s</a></li>", id, id, title);
+    /* With a tabindex, a link moves the focus to its section. */
     html_put(&page->body,
              "<section class=\"%s\" id=\"%s\" aria-labelledby=\"%s-title\" tabindex=\"-1\">", id,
              id, id);
@@ -60,7 +52,7 @@ void page_begin_section(struct page_writer *page, const char *id, const char *ti
 
 /*
  * Return the page's heading, which is the part of `headline` before the first colon or semicolon.
- * For an outage, the heading names the service: "web does not serve".
+ * For an outage, the heading names the service: "web and 2 more do not serve".
  */
 static struct shown title_of(const char *headline)
 {
@@ -68,8 +60,11 @@ static struct shown title_of(const char *headline)
     const char *kind = strrchr(headline, '(');
     if (!name || !kind)
         return show("%.*s", (int)strcspn(headline, ":;"), headline);
+    const char *more = kind + strcspn(kind, ")");
+    more += *more == ')';
     return kind - name > 100 ? show("Something does not serve")
-                             : show("%.*sdoes not serve", (int)(kind - name), name);
+                             : show("%.*s%s %s not serve", (int)(kind - name) - 1, name, more,
+                                    *more ? "do" : "does");
 }
 
 static void put_head(const struct page_writer *page, const char *host, enum tone tone,
@@ -77,7 +72,10 @@ static void put_head(const struct page_writer *page, const char *host, enum tone
 {
     const struct page_state *state = page->state;
     const char *headline = view_headline(&state->node_status, tone);
-    const char *rest = headline + strcspn(headline, ":;"), *separator = "";
+    const char *separator = "";
+    const char *rest = tone == TONE_NONE
+                           ? "The access rules hide the status or the alarms from this login."
+                           : headline + strcspn(headline, ":;");
     html_put(html,
              "<header class=\"%s\" id=\"summary\"><div><p class=\"host\">%s</p><h1>%s</h1>"
              "<p class=\"summary\">",
@@ -144,17 +142,15 @@ static const char *copy_until(struct text *html, const char *file, const char *m
     return at + strlen(mark);
 }
 
-enum outcome page_write(struct agent *agent, const char *user, const struct page_graphs *graphs,
-                        struct text *html, struct error *err)
+enum outcome page_write(struct agent *agent, struct access *access,
+                        const struct page_graphs *graphs, struct text *html, struct error *err)
 {
     struct page_state state;
     struct page_writer page = {.state = &state, .graphs = graphs, .body.may_fail = true};
     char host[256] = "";
     gethostname(host, sizeof(host) - 1);
-    enum outcome outcome = page_state_read(agent, user, &state, err);
+    enum outcome outcome = page_state_read(agent, access, &state, err);
     if (outcome == DONE) {
-        if (!state.metrics)
-            page.graphs = NULL;
         put_sections(&page);
         const enum tone tone = view_node_tone(&state.node_status, state.alarms);
         const char *file = copy_until(html, page_file, "<!-- title -->");

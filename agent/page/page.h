@@ -17,16 +17,17 @@ struct page_writer {
     struct text body;                 /**< The HTML of the sections. */
     struct text links;                /**< Links to the sections, for the page's header. */
     size_t alarms;                    /**< The number of active alarms. */
+    size_t tiles;                     /**< The number of tiles that are written. */
 };
 
 /**
  * Write the whole page.
- * @param user The user whose access rules apply, or NULL to apply none.
+ * @param access The rights of the user.
  * @param graphs The source of the graphs, or NULL for no graphs.
  * @param[out] html The caller frees it.
  */
-enum outcome page_write(struct agent *agent, const char *user, const struct page_graphs *graphs,
-                        struct text *html, struct error *err);
+enum outcome page_write(struct agent *agent, struct access *access,
+                        const struct page_graphs *graphs, struct text *html, struct error *err);
 
 /**
  * Return the page's Content-Security-Policy. It allows only the script and style in status.html.
@@ -74,10 +75,21 @@ const char *page_class(enum tone tone);
 void page_put_state(struct page_writer *page, const struct view_row *row, const char *template);
 
 /**
- * Write a metric's small graph, with `label` for screen readers. Return false and write nothing if
- * the metric has no value above 0.
+ * Write the line that counts what a list leaves out, if anything. Defined in rows.c.
+ * @param faulty How many of those have a fault, or PAGE_UNKNOWN.
+ * @param noun What follows "and 3 more", such as " nodes", or "".
+ * @param command The arguments with which noria lists all, or NULL.
  */
-bool page_put_graph(struct page_writer *page, const char *kind, const char *resource,
-                    const char *metric, const char *label);
+void page_put_more(struct page_writer *page, size_t count, size_t faulty, const char *noun,
+                   const char *command);
+#define PAGE_UNKNOWN SIZE_MAX
+
+/** Like page_put_more(), for the rows after the first `shown`. Defined in rows.c. */
+void page_put_more_rows(struct page_writer *page, const struct view_rows *rows, size_t shown,
+                        const char *noun, const char *command);
+
+/** Write a metric's small graph, if there is one. See page_graphs.find() for the names. */
+void page_put_graph(struct page_writer *page, const char *kind, const char *resource,
+                    const char *metric, struct page_unit unit);
 
 #endif

@@ -17,9 +17,33 @@ void page_put_text(struct page_writer *page, const char *html, const struct view
 
 void page_put_state(struct page_writer *page, const struct view_row *row, const char *template)
 {
-    html_put(&page->body, "<span class=\"state %s\">", page_class(row->standing.tone));
+    html_put(&page->body, "<span class=\"state %s\">", page_class(view_row_tone(row)));
     page_put_text(page, "%s", row, template);
     text_add_string(&page->body, "</span>");
+}
+
+void page_put_more(struct page_writer *page, size_t count, size_t faulty, const char *noun,
+                   const char *command)
+{
+    if (!count)
+        return;
+    html_put(&page->body, "<li class=\"more\">and %s more%s, %s", show("%zu", count).text, noun,
+             faulty == PAGE_UNKNOWN ? "whose faults are not known"
+             : faulty               ? show("%zu of them faulty", faulty).text
+                                    : "none of them faulty");
+    html_put(&page->body, command ? ": <code>noria %s</code></li>" : "</li>", command);
+}
+
+void page_put_more_rows(struct page_writer *page, const struct view_rows *rows, size_t shown,
+                        const char *noun, const char *command)
+{
+    size_t count = 0, faulty = 0;
+    for (size_t i = shown; i < rows->count; i++) {
+        count += !rows->list[i].further;
+        faulty += !rows->list[i].further && view_row_tone(&rows->list[i]) >= TONE_WARNING;
+    }
+    page_put_more(page, count, faulty || page->state->node_status.whole ? faulty : PAGE_UNKNOWN,
+                  noun, command);
 }
 
 /*
@@ -61,11 +85,7 @@ static void put_table(struct page_writer *page, const struct view_section *secti
     for (size_t i = 0; i < count; i++)
         if (!rows->list[i].further)
             put_row(page, &rows->list[i]);
-    if (count < rows->count)
-        html_put(&page->body,
-                 section->command ? "<li class=\"more\">and %s more%s: <code>noria %s</code></li>"
-                                  : "<li class=\"more\">and %s more%s</li>",
-                 show("%zu", rows->count - count).text, table->more, section->command);
+    page_put_more_rows(page, rows, count, table->more, section->command);
 }
 
 void page_put_section(struct page_writer *page, const struct view_section *section)

@@ -15,18 +15,14 @@
 #define UNFOLDED_MOST 24
 #define ROWS_MOST 1000 /* the most rows of real servers on the whole page */
 
+#define CELL(LABEL) "<td class=\"number\" data-label=\"" LABEL "\">%s</td>"
+#define DASH "\u2013"
+
 /* How the real servers of the page are listed. */
 struct listing {
     size_t most; /* the most rows per virtual server */
     bool unfolded;
 };
-
-/* Open an item in the list of faults. `count` is the number of earlier items. */
-static void begin_fault(struct page_writer *page, size_t count, const char *class)
-{
-    html_put(&page->body, count ? "<li class=\"%s\">" : "<ul class=\"faults\"><li class=\"%s\">",
-             class);
-}
 
 /* Return whether a sorry server belongs in the list of faults. */
 static bool is_notable(const struct lyd_node *sorry)
@@ -35,67 +31,65 @@ static bool is_notable(const struct lyd_node *sorry)
            data_is(sorry, "health/status/state", "down");
 }
 
-/* Write a sorry server's state, and close its list item. */
 static void put_sorry(struct page_writer *page, const struct lyd_node *sorry)
 {
     AUTO_FREE char *state = view_describe_sorry(sorry);
-    html_put(&page->body, "sorry server <b>%s</b>%s</li>", format_endpoint(sorry).text, state);
+    html_put(&page->body, "<li>sorry server <b>%s</b>%s</li>", format_endpoint(sorry).text, state);
 }
 
-/*
- * List the real servers that have a problem of their own or an operator's override (such as a
- * drain), and the sorry servers that are in use, down or drained.
+/* Return whether a real server belongs in the list of faults: it has one, is off, or has an order.
+ */
+static bool stands_out(const struct view_row *real, const struct view_row *server)
+{
+    return (real->standing.own && real->standing.own != server->standing.own) ||
+           data_is(real->object, "health/status/state", "down") ||
+           data_is(real->object, "enabled", "false") || data_find(real->object, "order/kind");
+}
+
+/* List the real and sorry servers that stand out. A folded list of real servers hides none of them.
  */
 static void put_faults(struct page_writer *page, const struct view_row *server,
                        const struct view_rows *reals)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < reals->count; i++) {
-        const struct view_row *real = &reals->list[i];
-        const bool own = real->standing.own && real->standing.own != server->standing.own &&
-                         !data_is(real->object, "enabled", "false");
-        if ((!own && !data_find(real->object, "order/kind")) || count++ >= REASONS_MOST)
-            continue;
-        begin_fault(page, count - 1, "real");
+    struct view_rows faults = {0};
+    for (size_t i = 0; i < reals->count; i++)
+        if (stands_out(&reals->list[i], server))
+            ARRAY_APPEND(faults.list, faults.count, faults.room, reals->list[i]);
+    text_add_string(&page->body, "<ul class=\"faults folded\">");
+    for (size_t i = 0; i < faults.count && i < REASONS_MOST; i++) {
+        const struct view_row *real = &faults.list[i];
+        html_put(&page->body, "<li class=\"%s\">", page_class(view_row_tone(real)));
         page_put_text(page, "<b>%s</b>", real, "{:endpoint}");
-        page_put_text(page, "%s", real, " {*}[ for {#SINCE}][: {#WHY}]");
-        text_add_string(&page->body, "</li>");
+        page_put_text(page, "%s</li>", real, " {#STATE}[ for {#SINCE}][: {#WHY}][; {#ORDER}]");
     }
-    if (count > REASONS_MOST)
-        html_put(&page->body, "<li class=\"real\">and %s more</li>",
-                 show("%zu", count - REASONS_MOST).text);
+    page_put_more_rows(page, &faults, REASONS_MOST, "", NULL);
+    free(faults.list);
+    text_add_string(&page->body, "</ul><ul class=\"faults\">");
     DATA_FOR(server->object, "sorry-server", sorry)
-        if (is_notable(sorry)) {
-            begin_fault(page, count++, "sorry");
+        if (is_notable(sorry))
             put_sorry(page, sorry);
-        }
-    if (count)
-        text_add_string(&page->body, "</ul>");
+    text_add_string(&page->body, "</ul>");
 }
 
 static void put_real(struct page_writer *page, const struct view_row *real)
 {
-    static const char *const figures[] = {"for {#SINCE}|",
-                                          "weight {#WEIGHT}",
-                                          "{#OPEN} open|",
-                                          "{#NEW/S} new/s|",
-                                          "{#IN/S}/s in|",
-                                          "{#OUT/S}/s out|",
-                                          "checked {health/status/check/last-run:age} ago|"};
-    page_put_text(page, "<li><span>%s</span> ", real, "{:endpoint}");
-    page_put_state(page, real, "{*}");
-    for (size_t i = 0; i < COUNT(figures); i++) {
-        text_add_string(&page->body, " <span class=\"about\">");
-        page_put_text(page, "%s", real, figures[i]);
-        text_add_string(&page->body, "</span>");
-    }
+    static const char *const figures[] = {
+        "for {#SINCE}",   "weight {#WEIGHT}",
+        "tags {#TAGS}",   "{#OPEN} open",
+        "{#NEW/S} new/s", "{#IN/S}/s in",
+        "{#OUT/S}/s out", "checked {health/status/check/last-run:age} ago"};
+    page_put_text(page, "<li class=\"real\"><span>%s</span> ", real, "{:endpoint}");
+    page_put_state(page, real, "{#STATE}");
+    for (size_t i = 0; i < COUNT(figures); i++)
+        page_put_text(page, " <span class=\"about\">%s</span>", real, figures[i]);
     page_put_text(page, " <bdi class=\"why\">%s</bdi>", real, "{#WHY}");
+    page_put_text(page, " <bdi class=\"why order\">%s</bdi>", real, "{#ORDER}");
     text_add_string(&page->body, "</li>");
 }
 
 /*
  * Write a virtual server's real servers as a collapsible list. Its id lets the page's script
- * remember whether the reader has expanded it.
+ * keep whether the reader has expanded it.
  */
 static void put_reals(struct page_writer *page, const struct lyd_node *server,
                       const struct view_rows *reals, struct listing listing)
@@ -110,15 +104,11 @@ static void put_reals(struct page_writer *page, const struct lyd_node *server,
     for (size_t i = 0; i < count; i++)
         put_real(page, &reals->list[i]);
     DATA_FOR(server, "sorry-server", sorry)
-        if (data_is(sorry, "health/status/state", "up") && !is_notable(sorry)) {
-            text_add_string(&page->body, "<li>");
+        if (data_is(sorry, "health/status/state", "up") && !is_notable(sorry))
             put_sorry(page, sorry);
-        }
-    text_add_string(&page->body, "</ul>");
-    if (count < reals->count)
-        html_put(&page->body, "<p class=\"more\">and %s more: <code>noria servers %s</code></p>",
-                 show("%zu", reals->count - count).text, name);
-    text_add_string(&page->body, "</details>");
+    AUTO_FREE char *command = xformat("servers %s", name);
+    page_put_more_rows(page, reals, count, "", command);
+    text_add_string(&page->body, "</ul></details>");
 }
 
 static struct listing plan_listing(const struct view_rows *servers)
@@ -130,45 +120,34 @@ static struct listing plan_listing(const struct view_rows *servers)
     return (struct listing){share < REALS_MOST ? share : REALS_MOST, reals <= UNFOLDED_MOST};
 }
 
-static void put_rate(struct page_writer *page, const struct lyd_node *server, const char *leaf,
-                     const char *label, bool octets)
-{
-    const char *value = leaf_value_or(server, leaf, "");
-    double number = strtod(value, NULL);
-    html_put(&page->body, "<td class=\"number\" data-label=\"%s\">%s</td>", label,
-             !*value  ? "\342\200\223"
-             : octets ? show_octets(number).text
-                      : show_amount(number).text);
-}
-
 static void put_server(struct page_writer *page, const struct view_row *row, struct listing listing)
 {
     struct view_rows reals = {0};
     const struct lyd_node *server = row->object;
     const char *name = data_text(server, "name");
-    html_put(&page->body, "<tr class=\"%s\"><th scope=\"row\"><bdi class=\"name\">%s</bdi>",
-             page_class(row->standing.tone), name);
+    html_put(&page->body,
+             "<tbody id=\"server-%s\"><tr><th scope=\"row\"><bdi class=\"name\">%s</bdi>", name,
+             name);
     page_put_text(page, "<span class=\"where\">%s</span>", row, "{#ADDRESS}");
     page_put_text(page, "<bdi class=\"about\">%s</bdi>", row, "{#DESCRIPTION}");
     view_rows_add(&reals, &view_real_servers, lyd_parent(server), &page->state->node_status);
     view_rows_sort(&reals);
     text_add_string(&page->body, "</th><td class=\"status\">");
     page_put_state(page, row, "{#STATE}");
-    page_put_text(page, "</td><td class=\"number\" data-label=\"Up\">%s</td>", row,
-                  "{#UP}|unchecked");
-    put_rate(page, server, "statistics/connection-rate", "New/s", false);
-    put_rate(page, server, "statistics/in-byte-rate", "In/s", true);
-    put_rate(page, server, "statistics/out-byte-rate", "Out/s", true);
+    page_put_text(page, "</td>" CELL("Up"), row, "{#UP}|unchecked");
+    page_put_text(page, CELL("New/s"), row, "{#NEW/S}|" DASH);
+    page_put_text(page, CELL("In/s"), row, "{#IN/S}|" DASH);
+    page_put_text(page, CELL("Out/s"), row, "{#OUT/S}|" DASH);
     if (page->graphs) {
         text_add_string(&page->body, "<td class=\"trend\">");
-        page_put_graph(page, "virtual-server", name, "connections", "New connections a second");
+        page_put_graph(page, "virtual-server", name, "connections",
+                       (struct page_unit){false, "/s"});
         text_add_string(&page->body, "</td>");
     }
-    html_put(&page->body, "</tr><tr class=\"reals %s\"><td colspan=\"%s\">",
-             page_class(row->standing.tone), page->graphs ? "7" : "6");
+    html_put(&page->body, "</tr><tr class=\"reals\"><td colspan=\"%s\">", page->graphs ? "7" : "6");
     put_faults(page, row, &reals);
     put_reals(page, server, &reals, listing);
-    text_add_string(&page->body, "</td></tr>");
+    text_add_string(&page->body, "</td></tr></tbody>");
     free(reals.list);
 }
 
@@ -183,26 +162,25 @@ static void put_heading(struct page_writer *page)
                     "<th scope=\"col\" class=\"number\">In/s</th>"
                     "<th scope=\"col\" class=\"number\">Out/s</th>");
     if (page->graphs)
-        html_put(&page->body, "<th scope=\"col\" class=\"trend\">New/s, %s</th>",
-                 page->graphs->period);
-    text_add_string(&page->body, "</tr></thead><tbody>");
+        text_add_string(&page->body, "<th scope=\"col\" class=\"trend\">New connections</th>");
+    text_add_string(&page->body, "</tr></thead>");
 }
 
 void page_put_servers(struct page_writer *page)
 {
+    const struct page_state *state = page->state;
     struct view_rows rows = {0};
-    if (!page->state->server_count)
+    if (!state->server_count)
         return;
-    page_state_rows(page->state, view_servers.tables, &rows);
+    page_state_rows(state, view_servers.tables, &rows);
     view_rows_sort(&rows);
     put_heading(page);
     const struct listing listing = plan_listing(&rows);
     for (size_t i = 0; i < rows.count; i++)
         put_server(page, &rows.list[i], listing);
     free(rows.list);
-    text_add_string(&page->body, "</tbody></table>");
-    if (rows.count < page->state->server_count)
-        html_put(&page->body, "<p class=\"more\">and %s more: <code>noria servers</code></p>",
-                 show("%zu", page->state->server_count - rows.count).text);
-    text_add_string(&page->body, "</section>");
+    text_add_string(&page->body, "</table><ul>");
+    page_put_more(page, state->server_count - rows.count,
+                  state->node_status.whole ? state->unread_faulty : PAGE_UNKNOWN, "", "servers");
+    text_add_string(&page->body, "</ul></section>");
 }

@@ -49,15 +49,31 @@ static int compare_keys(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-static void choose_faulty(const struct page_state *state, struct entry_choice *choice)
+/* A list entry is readable only with its key. */
+static bool may_read(const struct page_state *state, const struct entry *entry)
 {
-    char *names[PAGE_SERVERS_MOST];
-    const size_t count = view_faulty_servers(&state->node_status, names, PAGE_SERVERS_MOST);
-    choice->keys = xcalloc(count, sizeof(char *));
+    return entry && (access_covers(state->access, entry->unit, ACCESS_READ) ||
+                     access_reads(state->access, lyd_child(entry->node)));
+}
+
+/* Replace the chosen virtual servers by those with the worst faults. */
+static void choose_faulty(struct page_state *state, struct entry_choice *choice)
+{
+    const size_t most = state->node_status.count;
+    AUTO_FREE char **names = xcalloc(most, sizeof(*names));
+    const size_t count = view_faulty_servers(&state->node_status, names, most);
+    while (choice->key_count)
+        free(choice->keys[--choice->key_count]);
     for (size_t i = 0; i < count; i++) {
-        const char quote = strchr(names[i], '\'') ? '"' : '\'';
-        choice->keys[choice->key_count++] = xformat("[name=%c%s%c]", quote, names[i], quote);
-        free(names[i]);
+        AUTO_FREE char *name = names[i];
+        const struct entry *entry =
+            lookup_entry(state->source->schema, state->parts[0].running, SERVER_LIST, name);
+        if (!may_read(state, entry))
+            continue;
+        if (choice->key_count < PAGE_SERVERS_MOST)
+            choice->keys[choice->key_count++] = xstrdup(entry->key);
+        else
+            state->unread_faulty++;
     }
     qsort(choice->keys, choice->key_count, sizeof(char *), compare_keys);
 }
@@ -137,48 +153,44 @@ static enum outcome read_servers(struct agent *agent, struct access *access,
     const struct unit *unit = schema_unit_find(schema, SERVER_LIST);
     if (!unit || !state->parts[0].running)
         return DONE;
-    snapshot_range(state->parts[0].running, unit, &state->server_count);
     struct entry_choice *choices = xcalloc(schema->unit_count, sizeof(*choices));
     struct entry_choice *choice = &choices[unit->rank];
     choice->wanted = true;
-    choice->all = state->server_count <= PAGE_SERVERS_MOST;
-    enum outcome outcome = DONE;
-    if (!choice->all)
+    choice->keys = xcalloc(PAGE_SERVERS_MOST, sizeof(char *));
+    EACH_ENTRY(schema, state->parts[0].running, SERVER_LIST, entry)
+        if (may_read(state, entry) && state->server_count++ < PAGE_SERVERS_MOST)
+            choice->keys[choice->key_count++] = xstrdup(entry->key);
+    if (state->server_count > PAGE_SERVERS_MOST)
         choose_faulty(state, choice);
-    if (choice->all || choice->key_count)
-        outcome = operational_read(agent, choices, &state->parts[1], err);
+    const enum outcome outcome =
+        choice->key_count ? operational_read(agent, choices, &state->parts[1], err) : DONE;
     choices_free(schema, choices);
-    if (outcome != DONE)
-        return outcome;
-    prune(access, &state->parts[1]);
-    if (!access_covers(access, unit, ACCESS_READ)) {
-        state->server_count = 0;
-        for (size_t i = 0; i < state->parts[1].count; i++)
-            state->server_count += state->parts[1].nodes[i] != NULL;
-    }
-    return DONE;
+    if (outcome == DONE)
+        prune(access, &state->parts[1]);
+    return outcome;
 }
 
-static bool may_read_metrics(const struct agent *agent, const struct access *access,
-                             const struct snapshot *running)
-{
-    const struct lyd_node *top = lookup_container(agent->schema, running, "/noria-metrics:metrics");
-    return top && access_reads(access, top);
-}
-
-enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,
+enum outcome page_state_read(struct agent *agent, struct access *access, struct page_state *state,
                              struct error *err)
 {
-    CLEANUP(access_end) struct access access = {0};
-    enum outcome outcome = access_begin(agent, user ? user : "", !user, &access, err);
-    *state = (struct page_state){0};
-    if (outcome == DONE)
-        outcome = read_node(agent, &access, state, err);
-    if (outcome == DONE)
-        outcome = read_servers(agent, &access, state, err);
-    if (outcome == DONE)
-        state->metrics = may_read_metrics(agent, &access, state->parts[0].running);
-    return outcome;
+    *state = (struct page_state){.source = agent, .access = access};
+    const enum outcome outcome = read_node(agent, access, state, err);
+    return outcome == DONE ? read_servers(agent, access, state, err) : outcome;
+}
+
+struct lyd_node *page_state_read_metric(const struct page_state *state, const char *name)
+{
+    const struct schema *schema = state->source->schema;
+    const struct unit *unit = schema_unit_find(schema, "/noria-metrics:metrics");
+    CLEANUP(operational_free) struct operational part = {0};
+    CLEANUP(error_clear) struct error err = {0};
+    AUTO_FREE struct entry_choice *choices = xcalloc(schema->unit_count, sizeof(*choices));
+    AUTO_FREE char *within = xformat("metric[name='%s']", name);
+    choices[unit->rank] = (struct entry_choice){.wanted = true, .all = true, .within = within};
+    if (operational_read(state->source, choices, &part, &err) != DONE || !part.count)
+        return NULL;
+    prune(state->access, &part);
+    return TAKE(part.trees[0]);
 }
 
 void page_state_rows(const struct page_state *state, const struct view_table *table,

@@ -6,18 +6,21 @@
 #ifndef NORIA_PAGE_STATE_H
 #define NORIA_PAGE_STATE_H
 
+#include "agent/access/access.h"
 #include "agent/core/agent.h"
 #include "agent/core/operational.h"
 #include "view/table.h"
 
 /**
- * If there are at most this many virtual servers, the page reads them all. If there are more, it
- * reads only the faulty ones.
+ * If the user may see at most this many virtual servers, the page reads them all. If there are
+ * more, it reads only the faulty ones.
  */
 #define PAGE_SERVERS_MOST 200
 
 /** The node's state for the page. It owns its data trees. */
 struct page_state {
+    struct agent *source;
+    struct access *access; /**< Borrowed. */
     /**
      * The results of three reads of the operational state: [0] most of the node's state, [1] the
      * virtual servers, [2] the full list of conditions (faults and other notable states). [2] is
@@ -28,16 +31,23 @@ struct page_state {
     const struct lyd_node *alarms; /**< /ietf-alarms:alarms, or NULL if the user may not read it. */
     struct view_status node_status;
     size_t server_count; /**< The number of virtual servers that the user may see. */
-    bool metrics;        /**< The user may read metrics. */
+    /** How many of those have a fault, and are not in parts[1]. */
+    size_t unread_faulty;
 };
 
 /**
  * Read the node's state for the page.
- * @param user The user whose access rules apply, or NULL to apply none.
+ * @param access The rights of the user. It must outlive the state.
  * @param[out] state Free it with page_state_free(), even after a failure.
  */
-enum outcome page_state_read(struct agent *agent, const char *user, struct page_state *state,
+enum outcome page_state_read(struct agent *agent, struct access *access, struct page_state *state,
                              struct error *err);
+
+/**
+ * Read one metric, such as "node-load1", as far as the user may.
+ * @return The container "metrics", which the caller frees, or NULL.
+ */
+struct lyd_node *page_state_read_metric(const struct page_state *state, const char *name);
 
 /** Append the rows of `table` to `rows`. The rows point into `state`, which must outlive them. */
 void page_state_rows(const struct page_state *state, const struct view_table *table,

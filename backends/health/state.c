@@ -121,9 +121,16 @@ static void add_servers(struct lyd_node *virtual, const char *list,
 
 static void add_service(struct lyd_node *virtual, const struct health_service *service)
 {
+    static const char *const answers[] = {[SERVES_NOBODY] = "nobody",
+                                          [SERVES_SORRY_PAGE] = "sorry-page",
+                                          [SERVES_BY_FLOOR] = "failed-servers",
+                                          [SERVES_FROM_BACKUP] = "backup-pool",
+                                          [SERVES] = "real-servers"};
     struct lyd_node *status = status_of(virtual);
     state_add(status, "quorum-state", service->lost ? "lost" : "met");
     state_add_time(status, "since", service->lost_since);
+    if (service_needs_answer(service))
+        state_add(status, "served-by", answers[service->answer]);
     if (service->ha_suspend)
         state_add_flag(status, "suspended", service->suspended);
     state_add_number(status, "servers-up", service->server_count - service->down);

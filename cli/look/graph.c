@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/cleanup_tree.h"
 #include "base/clock.h"
@@ -14,15 +15,15 @@
 #include "cli/grammar/capture.h"
 #include "cli/grammar/quantity.h"
 #include "cli/look/display.h"
+#include "view/chart.h"
 #include "view/data.h"
 #include "view/format.h"
 
 #define SECOND INT64_C(1000000000)
 #define METRICS_MAX 8
-#define ROWS 8    /* The height of the graph in the terminal. */
-#define STEPS 8   /* The number of bar heights that one character can show. */
-#define MARGIN 11 /* The width of the scale at the left, in columns. */
-#define COLUMNS_MAX 400
+#define ROWS 8           /* The height of the graph in the terminal. */
+#define STEPS 8          /* The number of bar heights that one character can show. */
+#define MARGIN 11        /* The width of the scale at the left, in columns. */
 #define COLUMNS_USUAL 80 /* The width if there is no terminal. */
 
 /* The request on the command line. */
@@ -155,44 +156,13 @@ static enum status draw_file(struct session *session, const struct graph *graph)
 
 /* Drawing in the terminal. */
 
-/* A chart with one value for each column. A negative value means unknown. */
-struct chart {
-    int width;
-    double values[COLUMNS_MAX], most;
-    int64_t start, seconds;
-};
-
 static void fill_chart(struct chart *chart, const struct lyd_node *reply)
 {
-    int64_t step = (int64_t)data_number(reply, "resolution");
-    for (int i = 0; i < chart->width; i++)
-        chart->values[i] = -1;
-    DATA_FOR(reply, "value", value) {
-        int64_t when;
-        double number = strtod(data_text(value, "number"), NULL);
-        if (!clock_of_text(data_text(value, "time"), &when))
-            continue;
-        /* A value applies to all columns that its interval covers. */
-        int64_t end = when / SECOND - chart->start, begin = end - step;
-        int64_t first = begin * chart->width / chart->seconds;
-        int64_t last = (end * chart->width - 1) / chart->seconds;
-        for (int64_t i = first < 0 ? 0 : first; i <= last && i < chart->width; i++)
-            if (number > chart->values[i])
-                chart->values[i] = number;
-        if (number > chart->most)
-            chart->most = number;
-    }
-}
-
-static struct format label_of(double value, bool octets)
-{
-    struct format label;
-    if (octets)
-        return format_octets((uint64_t)value);
-    if (value >= 100)
-        return format_amount((uint64_t)value);
-    snprintf(label.text, sizeof(label.text), "%.3g", value);
-    return label;
+    int64_t end;
+    DATA_FOR(reply, "value", value)
+        if (clock_of_text(data_text(value, "time"), &end))
+            chart_add(chart, end / SECOND, (int64_t)data_number(reply, "resolution"),
+                      strtod(data_text(value, "number"), NULL));
 }
 
 static void show_chart(const struct chart *chart, bool octets)
@@ -206,19 +176,19 @@ static void show_chart(const struct chart *chart, bool octets)
                                                   "\342\226\206",
                                                   "\342\226\207",
                                                   "\342\226\210"};
-    char line[COLUMNS_MAX * 3 + 1];
+    char line[CHART_COLUMNS_MAX * 3 + 1];
     for (int row = ROWS - 1; row >= 0; row--) {
         char *at = line;
         for (int i = 0; i < chart->width; i++) {
-            double height = chart->most > 0 ? chart->values[i] / chart->most * ROWS * STEPS : 0;
+            double height = chart->peak > 0 ? chart->values[i] / chart->peak * ROWS * STEPS : 0;
             int step = (int)(height + 0.5) - row * STEPS;
             if (!row && chart->values[i] >= 0 && step < 1)
                 step = 1;
             at = stpcpy(at, blocks[step < 0 ? 0 : step > STEPS ? STEPS : step]);
         }
         bool marked = row == ROWS - 1 || row == ROWS / 2 - 1 || !row;
-        double value = row == ROWS - 1 ? chart->most : row ? chart->most / 2 : 0;
-        terminal_print(FAINT, "%*s ", MARGIN - 1, marked ? label_of(value, octets).text : "");
+        double value = row == ROWS - 1 ? chart->peak : row ? chart->peak / 2 : 0;
+        terminal_print(FAINT, "%*s ", MARGIN - 1, marked ? chart_label(value, octets).text : "");
         terminal_print(PLAIN, "%s\n", line);
     }
 }
@@ -236,13 +206,12 @@ static void show_span(const struct chart *chart)
 static enum status draw_terminal(struct session *session, const struct graph *graph)
 {
     static const char operation[] = "read-metrics-history";
-    struct chart chart = {.width = (terminal.width ? terminal.width : COLUMNS_USUAL) - MARGIN,
-                          .start = clock_now() / SECOND - graph->seconds,
-                          .seconds = graph->seconds};
+    const int width = (terminal.width ? terminal.width : COLUMNS_USUAL) - MARGIN;
+    struct chart chart = chart_new(clock_now() / SECOND - graph->seconds, graph->seconds,
+                                   MIN(MAX(width, 10), CHART_COLUMNS_MAX));
     AUTO_TREE struct lyd_node *reply = NULL;
     struct capture request;
     char resolution[24];
-    chart.width = chart.width < 10 ? 10 : chart.width > COLUMNS_MAX ? COLUMNS_MAX : chart.width;
     FILE *stream = begin_request(graph, operation, &request);
     int64_t column = graph->seconds / chart.width + 1;
     snprintf(resolution, sizeof(resolution), "%lld", (long long)column);

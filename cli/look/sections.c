@@ -19,7 +19,7 @@ static void add_cell(struct table *table, const struct view_row *row,
     AUTO_FREE char *text = view_cell(row, column);
     table_cell(table,
                column->ink == INK_NAME     ? STRONG
-               : column->ink == INK_STATE  ? look_colour_of(row->standing.tone)
+               : column->ink == INK_STATE  ? look_colour_of(view_row_tone(row))
                : column->ink == INK_STATUS ? look_colour_of(view_tone(text))
                                            : PLAIN,
                "%s", text);

@@ -128,6 +128,7 @@ static enum status show_tagged(const struct lyd_node *data, void *arg)
         {"OPEN", "{#OPEN}", .right = true},
         {"NEW/S", "{#NEW/S}", .right = true},
         {"WHY", "{#WHY}", .shrinks = SHRINK_WRAP},
+        {"ORDER", "{#ORDER}", .shrinks = SHRINK_WRAP_BELOW},
         {0},
     };
     const struct asked *asked = arg;

@@ -84,7 +84,7 @@ def main():
                             "<resolution>1</resolution><period>3600</period></archive>"
                             "</metrics-history>")
             client.start()
-            wait_for(lambda: "New connections a second, up to 3 h" in fetch(port), "a graph", 120)
+            wait_for(lambda: "/s</span></figcaption>" in fetch(port), "a graph", 120)
             say("what the page says; a browser shows it with graphs: docs/status-page.md")
             Reader().feed(fetch(port))
             say("noria graph web --last 1m")

@@ -14,9 +14,9 @@ from daemon import free_port
 from director import director, directors, run
 from health import QUICK, Listener, check, health
 from netconf import RpcError, item, items, real, server, servers, stays, wait_for
+from status_page import TOKEN, page
 from test_drift import alarms
 from test_metrics import settings
-from test_metrics_page import TOKEN, page
 from test_steering import judge, verdict
 from verdict import Verdict
 

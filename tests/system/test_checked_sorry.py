@@ -6,8 +6,8 @@ from cli import noria
 from daemon import free_port
 from health import QUICK, Listener, check, checked, health
 from netconf import stays, wait_for
+from status_page import BEARER, TOKEN, Words, fetch
 from test_metrics import settings, values
-from test_metrics_page import BEARER, TOKEN, Words, fetch
 from test_snmp import NORIA, walk
 from test_snmp_notify import Receiver, fixture_daemon, target  # noqa: F401
 from test_snmp_users import agent

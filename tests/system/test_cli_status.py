@@ -8,8 +8,8 @@ from cli import in_terminal, noria
 from daemon import free_port
 from health import QUICK, Listener, check, health
 from netconf import real, server, servers, wait_for
+from status_page import TOKEN, page
 from test_metrics import settings
-from test_metrics_page import TOKEN, page
 from verdict import Verdict, wait_until_well
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
@@ -43,7 +43,7 @@ def drawn_by(daemon, *command):
 
 def drawn_on(port):
     """The same of the page."""
-    rows = re.findall(r'<tr class=.*?"name">([^<]*)<.*?"status">.*?"state (\w+)">([^<]*)<',
+    rows = re.findall(r'<tbody id=.*?"name">([^<]*)<.*?"status">.*?"state (\w+)">([^<]*)<',
                       page(port))
     return {name: (style, word) for name, style, word in rows}
 

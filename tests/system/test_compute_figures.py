@@ -9,8 +9,8 @@ import pytest
 from compute import Pool, node
 from munin import Node
 from netconf import wait_for
+from status_page import TOKEN, Words, page
 from test_metrics import scrape, settings
-from test_metrics_page import TOKEN, Words, page
 from test_snmp import NORIA, walk
 
 NODE, PARTITION = f"{NORIA}.11.2.1", f"{NORIA}.11.3.1"

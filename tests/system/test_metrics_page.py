@@ -1,8 +1,6 @@
 """The status page by HTTP: who may read it, what it says, and clients that behave badly."""
 
-import base64
 import contextlib
-import html.parser
 import http.client
 import re
 import resource
@@ -18,43 +16,9 @@ import restconf
 from daemon import AGENT, free_port, make_certificate, nacm
 from health import QUICK, Listener, check, checked
 from netconf import RpcError, real, server, servers, wait_for
+from status_page import BEARER, EVIL, OLGA, TOKEN, Words, add_olga, basic, commit, fetch, page
 from test_metrics import METRICS, settings
 from test_ssh import hash_of
-
-TOKEN = "correct-horse"
-EVIL = "<script>alert(1)</script>\"'&amp;"
-
-
-def basic(user, password):
-    return {"Authorization": "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()}
-
-
-BEARER = {"Authorization": f"Bearer {TOKEN}"}
-
-
-def fetch(port, path="/", context=None, **headers):
-    """Status, headers and text of one request."""
-    connection = (http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=60)
-                  if context else http.client.HTTPConnection("127.0.0.1", port, timeout=60))
-    with contextlib.closing(connection):
-        connection.request("GET", path, headers=headers)
-        response = connection.getresponse()
-        return response.status, response.headers, response.read()
-
-
-class Words(html.parser.HTMLParser):
-    """The text of a page, and its elements."""
-
-    def __init__(self, page):
-        super().__init__()
-        self.text, self.elements = "", []
-        self.feed(page)
-
-    def handle_starttag(self, tag, attrs):
-        self.elements.append(tag)
-
-    def handle_data(self, data):
-        self.text += data
 
 
 @pytest.fixture(name="daemon")
@@ -68,12 +32,6 @@ def fixture_port(session):
     port = free_port()
     session.set(settings(port, f"<token>{TOKEN}</token>"))
     return port
-
-
-def page(port, **headers):
-    status, _, text = fetch(port, **(headers or BEARER))
-    assert status == 200
-    return text.decode()
 
 
 def test_metrics_page_tells_what_is_down_and_why(session, port):
@@ -92,7 +50,8 @@ def test_metrics_page_lists_the_real_servers(session, port):
     assert '<details id="reals-web" open>' in page(port)
     session.set(servers(server("many", "".join(real(f"10.0.0.{n}", 80) for n in range(1, 61)),
                                "192.0.2.2", 80)))
-    wait_for(lambda: "and 10 more: noria servers many" in Words(page(port)).text, "the long list")
+    wait_for(lambda: "and 10 more, none of them faulty: noria servers many"
+             in Words(page(port)).text, "the long list")
     assert '<details id="reals-web">' in page(port)
 
 
@@ -198,16 +157,20 @@ def test_metrics_page_takes_a_renewed_certificate(session, certificates, tmp_pat
     context.check_hostname = False
     connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=60)
     with contextlib.closing(connection):
-        connection.request("GET", "/events", headers=BEARER)
-        stream = connection.getresponse()
+        connection.connect()
+        connection.send(b"GET /changes HTTP/1.1\r\nHost: x\r\n")
         before = ssl.get_server_certificate(("127.0.0.1", port))
         make_certificate(tmp_path)
         after = (tmp_path / "certificate").read_text()
-        wait_for(lambda: ssl.get_server_certificate(("127.0.0.1", port)) == after, "the new one")
+
+        def is_renewed():
+            connection.send(b"X-Still-Here: yes\r\n")
+            return ssl.get_server_certificate(("127.0.0.1", port)) == after
+
+        wait_for(is_renewed, "the new one", pause=0.5)
         assert before != after
-        session.set(servers(server("web", "", "192.0.2.1", 80)))
-        while not stream.readline().startswith(b"data: "):
-            pass
+        connection.send(f"Authorization: Bearer {TOKEN}\r\n\r\n".encode())
+        assert connection.sock.recv(100).startswith(b"HTTP/1.1 200")
 
 
 def test_metrics_page_is_compressed_where_that_pays(port):
@@ -217,23 +180,17 @@ def test_metrics_page_is_compressed_where_that_pays(port):
     assert fetch(port, "/nothing", **{"Accept-Encoding": "gzip"})[1]["Content-Encoding"] is None
 
 
-def test_metrics_page_tells_of_changes(session, port):
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
-    with contextlib.closing(connection):
-        connection.request("GET", "/events", headers=BEARER)
-        stream = connection.getresponse()
-        assert stream.getheader("Content-Type") == "text/event-stream"
-        assert stream.readline() == b"retry: 3000\n"
-        assert "192.0.2.1" not in page(port)  # this page is reused for a second
-        begun = time.monotonic()
-        session.set(servers(server("web", "", "192.0.2.1", 80)))
-        while not (stream.readline().startswith(b"data: ") and "192.0.2.1" in page(port)):
-            pass
-        assert time.monotonic() - begun < 10  # without a change, 15 s pass
+def test_metrics_page_tells_of_changes_to_a_valid_login_alone(session, port):
+    before = fetch(port, "/changes", **BEARER)[2]
+    session.set(servers(server("web", "", "192.0.2.1", 80)))
+    assert int(fetch(port, "/changes", **BEARER)[2]) > int(before)
+    assert fetch(port, "/changes")[0] == 401
+    status, headers, _ = fetch(port, "/changes", **basic("wall", "a-former-token"))
+    assert status == 403 and not headers["WWW-Authenticate"], "a browser would open a dialogue"
 
 
 @pytest.mark.parametrize("path", ["/../../etc/passwd", "/..%2f..%2fetc/passwd", "//",
-                                  "/metrics/", "/events/../"])
+                                  "/metrics/", "/changes/../", "/events"])
 def test_metrics_page_serves_no_files(port, path):
     assert fetch(port, path, **BEARER)[0] == 404
 
@@ -250,7 +207,7 @@ def test_metrics_page_is_there_beside_a_thousand_slow_clients(session, port):
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, 4096), hard))
     requests = [b"", b"GET / HT", b"GET / HTTP/1.1\r\nHost: x\r\nAuthorization: Basic eDp5\r\n\r\n",
-                b"GET /events HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer correct-horse\r\n\r\n"]
+                b"GET /changes HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer correct-horse\r\n\r\n"]
     try:
         with contextlib.ExitStack() as stack:
             for request in requests * 250:
@@ -267,8 +224,12 @@ def test_metrics_page_is_there_beside_a_thousand_slow_clients(session, port):
         resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
 
 
-def test_metrics_page_takes_passwords_from_elsewhere_by_tls_alone(daemon_factory, netns):
+def test_metrics_page_takes_passwords_from_elsewhere_by_tls_alone(daemon_factory, netns,
+                                                                  certificates):
     """The other side of a pair of interfaces is no loopback."""
+    def ask(context=None, **headers):
+        return fetch(9830, context=context, host="10.77.0.2", **headers)[::2]
+
     name = netns(f"page{free_port()}")
     daemon = daemon_factory(null="all", prefix=["ip", "netns", "exec", name])
     subprocess.run(["ip", "link", "add", "there", "type", "veth", "peer", "name", "here", "netns",
@@ -279,18 +240,21 @@ def test_metrics_page_takes_passwords_from_elsewhere_by_tls_alone(daemon_factory
                         ["-n", name, "addr", "add", "10.77.0.2/24", "dev", "here"],
                         ["-n", name, "link", "set", "here", "up"]):
             subprocess.run(["ip", *command], check=True)
-        with daemon.session() as session:
-            session.set(settings(9830, f"<address>0.0.0.0</address><token>{TOKEN}</token>"))
-
-        def ask(**headers):
-            connection = http.client.HTTPConnection("10.77.0.2", 9830, timeout=60)
-            with contextlib.closing(connection):
-                connection.request("GET", "/", headers=headers)
-                response = connection.getresponse()
-                return response.status, response.read()
-        assert ask(**basic("eve", "secret")) == (403, b"From other nodes, passwords are taken over "
-                                                 b"TLS alone: configure /metrics/openmetrics/tls, "
-                                                 b"or give the token as the password.\n")
+        commit(daemon, f"set metrics openmetrics enabled true address 0.0.0.0 token {TOKEN}",
+               *add_olga())
+        assert ask(**OLGA) == (403, b"From other nodes, passwords are taken over TLS alone: "
+                               b"configure /metrics/openmetrics/tls, or give the token as the "
+                               b"password.\n")
+        assert ask(path="/changes", **OLGA)[0] == 403
         assert ask(**basic("anybody", TOKEN))[0] == 200
+        commit(daemon, f"set metrics openmetrics tls certificate {certificates}/certificate "
+                       f"key {certificates}/key")
+        tls = ssl.create_default_context(cafile=certificates / "certificate")
+        tls.check_hostname = False
+        for login, page_status, changes_status in ((OLGA, 200, 200), (BEARER, 200, 200),
+                                                   (basic("olga", "wrong"), 401, 403)):
+            assert ask(tls, **login)[0] == page_status
+            assert ask(tls, path="/changes", **login)[0] == changes_status
+        assert "user olga logged in from 10.77.0.1" in daemon.log()
     finally:
         subprocess.run(["ip", "link", "delete", "there"], check=True)

@@ -1,15 +1,17 @@
 """The status page in Chromium: it is whole, readable and quiet, and follows what happens."""
 
 import shutil
+import time
+import urllib.parse
 
 import pytest
 
 from browser import Browser
 from daemon import free_port
 from health import QUICK, Listener, check, checked
-from netconf import real, server, servers, wait_for
+from netconf import real, server, servers, stays, wait_for
+from status_page import EVIL, TOKEN, add_olga, commit
 from test_metrics import settings
-from test_metrics_page import EVIL, TOKEN
 
 pytestmark = pytest.mark.skipif(not shutil.which("chromedriver"),
                                 reason="chromium-driver is not installed")
@@ -45,6 +47,8 @@ for (const element of document.body.querySelectorAll('*')) {
 return worst;
 """
 TEXT = "return document.querySelector('main').innerText"
+LIVE = "return document.getElementById('live').innerText"
+REQUESTS = "return performance.getEntriesByType('resource').length"
 
 
 @pytest.fixture(name="browser", scope="module")
@@ -81,7 +85,7 @@ def test_metrics_page_fits_and_can_be_read(browser, url):
             ratio, text = browser.run(CONTRAST)
             assert ratio >= 4.5, f"'{text}' has a contrast of {ratio:.1f} (dark: {dark})"
     wait_for(lambda: browser.run("return document.getElementById('live').innerText") == "Live",
-             "the stream of events")
+             "the first request")
     assert not [line for line in browser.console() if "chrome://" not in line]
 
 
@@ -98,7 +102,7 @@ def test_metrics_page_follows_what_happens(browser, url, daemon, session):
     browser.look_at(1280, 900)
     browser.open(url)
     wait_for(lambda: browser.run("return document.getElementById('live').innerText") == "Live",
-             "the stream of events")
+             "the first request")
     browser.run("window.stays = true")
     session.set(servers(server("late", "<description>" + EVIL.replace("&", "&amp;").replace(
         "<", "&lt;") + "</description>", "192.0.2.2", 80)))
@@ -108,7 +112,7 @@ def test_metrics_page_follows_what_happens(browser, url, daemon, session):
     wait_for(lambda: "does not answer" in browser.run(
         "return document.getElementById('live').innerText"), "the page to tell that it is old")
     assert "late" in browser.run(TEXT) and "All is well" not in browser.run(TEXT)
-    assert "does not answer since" in browser.run("return document.title")
+    assert "does not answer (" in browser.run("return document.title")
     daemon.start()
     wait_for(lambda: browser.run("return document.getElementById('live').innerText") == "Live",
              "the page to go on")
@@ -128,9 +132,8 @@ def test_metrics_page_is_used_by_keyboard(browser, url, session):
     browser.press("\ue007")  # Enter
     wait_for(lambda: browser.run("return Math.abs(document.getElementById('servers')"
                                  ".getBoundingClientRect().top) < 200"), "the section in view")
-    browser.run("window.old = document.getElementById('servers')")
     session.set(servers(server("late", "", "192.0.2.2", 80)))
-    wait_for(lambda: browser.run("return !window.old.isConnected"), "the page to be drawn anew")
+    wait_for(lambda: "late" in browser.run(TEXT), "the page to be drawn anew")
     browser.press("\ue004")  # Tab goes on in that section
     assert browser.run("return document.activeElement.matches('#servers summary')")
 
@@ -140,3 +143,65 @@ def test_metrics_page_needs_no_javascript(browser, url):
     browser.open(url)
     browser.look_at(1280, 900)
     assert "127.0.0.1" in browser.run(TEXT)
+
+
+def open_live(browser, url):
+    browser.open(url)
+    wait_for(lambda: browser.run(LIVE) == "Live", "the first request")
+
+
+@pytest.mark.parametrize("user, ending", [
+    ("olga:secret", ["delete netconf-server user olga"]),
+    ("olga:secret", None),
+    (f"wall:{TOKEN}", ["set metrics openmetrics token another-token"])],
+    ids=["user", "password", "token"])
+def test_metrics_page_says_that_its_login_has_ended(browser, url, daemon, user, ending):
+    commit(daemon, *add_olga())
+    open_live(browser, url.replace(f"wall:{TOKEN}", user))
+    commit(daemon, *ending or add_olga("changed"))
+    wait_for(lambda: browser.run(LIVE) != "Live", "the end")
+    assert "The login has ended" in browser.run(TEXT) and "answer" not in browser.run(TEXT)
+    assert browser.run("return document.querySelector('header a').innerText") == "Log in again"
+    requests, failures = browser.run(REQUESTS), daemon.log().count("by HTTP failed")
+    commit(daemon, "set virtual-server late address 192.0.2.2:80")
+    stays(lambda: browser.run(REQUESTS) == requests, "no further request", 3)
+    assert daemon.log().count("by HTTP failed") == failures and "late" not in browser.run(TEXT)
+
+
+def test_metrics_page_shows_a_change_in_each_of_ten_tabs(browser, url, daemon):
+    """Each tab notes when it has the change, since a look would bring the tab to the front."""
+    first, tabs = browser.call("GET", "/window"), []
+    for _ in range(10):
+        tabs.append(browser.call("POST", "/window/new", {"type": "tab"})["handle"])
+        browser.call("POST", "/window", {"handle": tabs[-1]})
+        open_live(browser, url)
+        browser.run("""new MutationObserver(() => {
+            if (document.getElementById('server-late')) window.seen ??= Date.now() / 1000;
+          }).observe(document.body, {childList: true, subtree: true});""")
+    commit(daemon, "set virtual-server late address 192.0.2.2:80")
+    committed = time.time()
+    stays(lambda: browser.run(LIVE) == "Live", "the front tab", 3)
+    for tab in tabs:
+        browser.call("POST", "/window", {"handle": tab})
+        assert wait_for(lambda: browser.run("return window.seen"), "the change") < committed + 3
+        assert browser.run(LIVE) == "Live"
+        browser.call("DELETE", "/window")
+    browser.call("POST", "/window", {"handle": first})
+
+
+def test_metrics_page_keeps_the_selection(browser, url, daemon):
+    browser.look_at(1280, 900)
+    open_live(browser, url)
+    wait_for(lambda: "real-server-down" in browser.run(TEXT), "the alarm on the page")
+    browser.run("getSelection().selectAllChildren(document.querySelector('details li span'))")
+    address = browser.run("return getSelection().toString()")
+    commit(daemon, "set virtual-server early address 192.0.2.2:80",
+           "set virtual-server web description changed")
+    wait_for(lambda: "early" in browser.run(TEXT), "the page to be drawn anew")
+    assert browser.run("return getSelection().toString()") == address != ""
+
+
+def test_metrics_page_takes_a_token_with_a_slash_in_its_url(browser, url, daemon):
+    commit(daemon, "set metrics openmetrics token correct/horse+battery=")
+    open_live(browser, url.replace(TOKEN, urllib.parse.quote("correct/horse+battery=", safe="+=")))
+    assert "web" in browser.run(TEXT)

@@ -14,9 +14,9 @@ from director import director, directors
 from health import QUICK, check, health
 from netconf import real, server, servers, wait_for
 from nftables import inside
+from status_page import BEARER, TOKEN, Words, fetch
 from test_hashing import connect
 from test_metrics import settings
-from test_metrics_page import BEARER, TOKEN, Words, fetch
 from test_snmp import NORIA, walk
 from verdict import wait_until_well
 from vrrp import instance, vrrp

@@ -15,8 +15,8 @@ from director import director, directors
 from health import QUICK, Listener, check, checked, health, status, wait_state
 from netconf import real, server, servers, stays, wait_for
 from processes import children, hold, status_of
+from status_page import fetch
 from test_metrics import settings
-from test_metrics_page import fetch
 from test_snmp import wait_for_snmp
 from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from verdict import Verdict, wait_until_well

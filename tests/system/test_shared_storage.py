@@ -11,8 +11,8 @@ from daemon import free_port
 from munin import Node as Munin
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
+from status_page import TOKEN, Words, page
 from test_metrics import settings
-from test_metrics_page import TOKEN, Words, page
 from test_snmp import wait_for_snmp
 from volume import run
 

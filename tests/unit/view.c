@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "agent/page/page.h"
+#include "view/chart.h"
 #include "view/data.h"
 #include "view/table.h"
 
@@ -97,7 +98,7 @@ static void a_row_is_drawn_by_the_verdict(void **state)
          "warning serves; well serves", "warning down; well up"},
         {STATE NODE_STATUS(
              0, ENTRY("note", "well", "ordered", REAL("2001:db8::1", "8080"), "drained")),
-         "well serves; well serves", "well up; noted drained"},
+         "well serves; well serves", "well up; noted up"},
         {STATE NODE_STATUS(2, FAULT("warning", REAL("2001:db8::1", "80"), "down")
                                   ENTRY("reason", "warning", "unknown", SERVERS, "unknown")),
          "warning unknown; warning unknown", "warning unknown; warning unknown"},
@@ -124,6 +125,105 @@ static void a_row_is_drawn_by_the_verdict(void **state)
         expect_rows(cases[i].reply, view_servers.tables, "{*}", cases[i].servers);
         expect_rows(cases[i].reply, &view_real_servers, "{*}", cases[i].reals);
     }
+}
+
+#define ONE_REAL(LEAVES)                                                                           \
+    "<virtual-servers><virtual-server><name>web</name><real-server><address>10.0.0.1</"            \
+    "address><port>80</port>" LEAVES "</real-server></virtual-server></virtual-servers>"
+#define CHECK(STATE, MORE) "<health><status><state>" STATE "</state>" MORE "</status></health>"
+#define REFUSED "<check><state>down</state><last-error>refused</last-error></check>"
+#define IN_TABLE(STATUS) "<oper-status>" STATUS "</oper-status>"
+#define ORDER(KIND, MORE)                                                                          \
+    "<order><kind>" KIND "</kind><owner>olga</owner><reason>test</reason>" MORE "</order>"
+#define ORDERED NODE_STATUS(0, ENTRY("note", "well", "ordered", REAL("10.0.0.1", "80"), "ordered"))
+
+static void a_real_server_has_its_check_and_its_order_apart(void **state)
+{
+    static const struct {
+        const char *reply, *text;
+        enum tone tone;
+    } cases[] = {
+        {ONE_REAL(CHECK("up", "") IN_TABLE("active")) NODE_STATUS(0, ""), "well up//", TONE_WELL},
+        {ONE_REAL(CHECK("up", "") IN_TABLE("drained") ORDER("drain", "<drained>true</drained>"))
+             ORDERED,
+         "noted no new clients, up//drained by olga: test", TONE_NOTED},
+        {ONE_REAL(CHECK("down", REFUSED) IN_TABLE("drained") ORDER("drain", "")) ORDERED,
+         "noted down/refused/drain by olga: test", TONE_NOTED},
+        {ONE_REAL(CHECK("down", REFUSED) IN_TABLE("active") ORDER("force-up", "")) ORDERED,
+         "noted gets clients, down/refused/force-up by olga: test", TONE_NOTED},
+        {ONE_REAL(CHECK("up", "") IN_TABLE("withdrawn") ORDER("force-down", "")) ORDERED,
+         "noted no clients, up//force-down by olga: test", TONE_NOTED},
+        {ONE_REAL(CHECK("down", REFUSED) ORDER("override-weight", "<weight>5</weight>"))
+             NODE_STATUS(1, FAULT("warning", REAL("10.0.0.1", "80"), "down")),
+         "warning down/refused/override-weight 5 by olga: test", TONE_WARNING},
+        {ONE_REAL("<enabled>false</enabled>" ORDER("leave", "")) NODE_STATUS(0, ""),
+         "well disabled, drains//", TONE_NOTED},
+        {ONE_REAL(IN_TABLE("disabled")) NODE_STATUS(0, ""), "well disabled//", TONE_NOTED},
+        {ONE_REAL(IN_TABLE("disabled"))
+             NODE_STATUS(1, FAULT("warning", REAL("10.0.0.1", "80"), "left")),
+         "warning left//", TONE_WARNING},
+        {ONE_REAL(CHECK("down", "<exception>other-role</exception>")), "none other role//",
+         TONE_NONE},
+        /* Access control hides the status. */
+        {ONE_REAL(CHECK("down", REFUSED)), "none down/refused/", TONE_WARNING},
+        {ONE_REAL(CHECK("up", "")), "none up//", TONE_NONE},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct given made = given(cases[i].reply);
+        struct view_rows rows = {0};
+        expect_rows(cases[i].reply, &view_real_servers, "{#STATE}/[{#WHY}]/[{#ORDER}]",
+                    cases[i].text);
+        view_rows_add(&rows, &view_real_servers, lyd_child(made.tree), &made.node_status);
+        assert_int_equal(view_row_tone(rows.list), cases[i].tone);
+        free(rows.list);
+        forget(&made);
+    }
+}
+
+static void each_faulty_server_is_named_once_and_the_worst_first(void **state)
+{
+    char *names[4];
+    struct given made = given(NODE_STATUS(
+        6, FAULT("critical", SERVERS "/virtual-server[name='web2']",
+                 "full") FAULT("critical", REAL("10.0.0.2", "80"), "full")
+               FAULT("warning", SERVERS "/virtual-server[name='db']", "full")
+                   FAULT("warning", WEB, "full") FAULT("warning", REAL("10.0.0.3", "80"), "down")
+                       FAULT("warning",
+                             "/noria-vrrp:vrrp/instance[name='an-instance-with-a-long-name']",
+                             "fault") ENTRY("note", "well", "ordered",
+                                            SERVERS "/virtual-server[name='mail']", "off")));
+    assert_int_equal(view_faulty_servers(&made.node_status, names, 0), 0);
+    assert_int_equal(view_faulty_servers(&made.node_status, names, 4), 3);
+    for (size_t i = 0; i < 3; i++) {
+        assert_string_equal(names[i], ((const char *[]){"web2", "web", "db"})[i]);
+        free(names[i]);
+    }
+    forget(&made);
+}
+
+static void a_value_fills_only_the_columns_of_its_interval(void **state)
+{
+    struct chart chart = chart_new(1000, 100, 10);
+    chart_add(&chart, 1010, 30, 2);
+    chart_add(&chart, 1075, 5, 7);
+    chart_add(&chart, 1080, 5, 3);
+    chart_add(&chart, 1120, 30, 0);
+    assert_memory_equal(chart.values, ((double[]){2, -1, -1, -1, -1, -1, -1, 7, -1, 0}),
+                        10 * sizeof(double));
+    assert_true(chart.peak == 7);
+    assert_string_equal(chart_label(0.25, false).text, "0.25");
+    assert_string_equal(chart_label(12345, false).text, "12.3k");
+    assert_string_equal(chart_label(23.5 * (1 << 30), true).text, "23.5 GiB");
+}
+
+static void only_invisible_controls_mislead(void **state)
+{
+    assert_int_equal(format_misleading_length("\u202eabc"), 3);
+    assert_int_equal(format_misleading_length("\u061c"), 2);
+    for (const char *const *text =
+             (const char *[]){"", "a", "\u00e4", "\u2027", "\u202f", "\342\200", NULL};
+         *text; text++)
+        assert_int_equal(format_misleading_length(*text), 0);
 }
 
 static void without_a_verdict_only_alarms_are_known(void **state)
@@ -226,6 +326,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_row_is_drawn_by_the_verdict),
+        cmocka_unit_test(a_real_server_has_its_check_and_its_order_apart),
+        cmocka_unit_test(each_faulty_server_is_named_once_and_the_worst_first),
+        cmocka_unit_test(a_value_fills_only_the_columns_of_its_interval),
+        cmocka_unit_test(only_invisible_controls_mislead),
         cmocka_unit_test(without_a_verdict_only_alarms_are_known),
         cmocka_unit_test(a_verdict_is_cut_only_if_the_agent_has_more),
         cmocka_unit_test(paths_of_a_verdict_keep_their_keys),

@@ -15,11 +15,8 @@
 #include "base/ip_address.h"
 #include "base/milliseconds.h"
 
-#define STREAMS_MOST 256
-#define STREAM_BLOCK 256
-#define ANSWER_MS                                                                                  \
-    60000             /* the time to wait for the agent, which may check other passwords first     \
-                       */
+/* The time to wait for the agent, which may check other passwords first. */
+#define ANSWER_MS 60000
 #define TEXT_MAX 4096 /* the most bytes of a path or header that are passed to the agent */
 
 struct request {
@@ -27,15 +24,9 @@ struct request {
     struct request *next;
     struct MHD_Connection *connection;
     int64_t number, since;
-    bool held;       /* The connection is suspended until the reply or a change arrives. */
-    unsigned status; /* 0 until the agent has replied. */
+    bool held;                     /* The connection is suspended until the reply arrives. */
+    unsigned status;               /* 0 until the agent has replied. */
     struct MHD_Response *response; /* Owned. */
-    bool stream;
-    /*
-     * For an event stream: the number of the last change sent to the client, and the number of the
-     * newest change.
-     */
-    int64_t told, changed;
 };
 
 /* Short answers. */
@@ -84,32 +75,6 @@ static void let_go(struct request *request)
     if (request->held)
         MHD_resume_connection(request->connection);
     request->held = false;
-}
-
-/* Streams. */
-
-static ssize_t write_stream(void *arg, uint64_t position, char *buffer, size_t size)
-{
-    struct request *request = arg;
-    if (request->all->ending)
-        return MHD_CONTENT_READER_END_OF_STREAM;
-    if (!position)
-        return snprintf(buffer, size, "retry: 3000\n\n");
-    if (request->told == request->changed) {
-        hold(request);
-        return 0;
-    }
-    request->told = request->changed;
-    return snprintf(buffer, size, "data: %lld\n\n", (long long)request->told);
-}
-
-void requests_change(struct requests *requests, int64_t number)
-{
-    for (struct request *request = requests->first; request; request = request->next) {
-        request->changed = number;
-        if (request->stream)
-            let_go(request);
-    }
 }
 
 /* Forwarding a request to the agent. */
@@ -187,16 +152,6 @@ static enum MHD_Result begin(struct requests *all, struct MHD_Connection *connec
 
 /* Answering. */
 
-static struct MHD_Response *new_stream(struct request *request)
-{
-    if (request->all->streams == STREAMS_MOST)
-        return NULL;
-    request->all->streams++;
-    request->stream = true;
-    return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK, write_stream, request,
-                                             NULL);
-}
-
 /* A mapping of a memory file that is sealed against changes and truncation (page_seal()). */
 struct view {
     void *data;
@@ -227,14 +182,12 @@ static struct MHD_Response *map_file_as_response(int file, size_t length)
     return response;
 }
 
-static struct MHD_Response *new_response(struct request *request, struct ipc_message *message)
+static struct MHD_Response *new_response(struct ipc_message *message)
 {
     const char *body = ipc_text(message, HTTP_BODY), *length = ipc_text(message, HTTP_LENGTH);
     int file = message->files[0];
     if (!body || !length)
         return NULL;
-    if (!strcmp(body, HTTP_STREAM))
-        return new_stream(request);
     return file < 0 ? new_note(body, MHD_RESPMEM_MUST_COPY)
                     : map_file_as_response(file, strtoull(length, NULL, 10));
 }
@@ -248,7 +201,7 @@ bool requests_answer(struct requests *requests, struct ipc_message *message)
         return request;
     const char *status = ipc_text(message, HTTP_STATUS);
     request->status = status ? (unsigned)strtoul(status, NULL, 10) : 0;
-    request->response = new_response(request, message);
+    request->response = new_response(message);
     if (request->response)
         http_child_add_headers(request->response, message, HTTP_HEADERS);
     if (!request->response || request->status < MHD_HTTP_OK)
@@ -262,9 +215,7 @@ static enum MHD_Result answer(struct request *request)
 {
     struct MHD_Response *response = request->response;
     if (!response)
-        return answer_busy(request->connection, request->status
-                                                    ? "Too many others follow the events.\n"
-                                                    : "The agent does not answer.\n");
+        return answer_busy(request->connection, "The agent does not answer.\n");
     MHD_add_response_header(response, "X-Content-Type-Options", "nosniff");
     enum MHD_Result result = MHD_queue_response(request->connection, request->status, response);
     MHD_destroy_response(response);
@@ -278,11 +229,6 @@ enum MHD_Result request_on_call(struct requests *requests, struct MHD_Connection
     return *state ? answer(*state) : begin(requests, connection, url, method, state);
 }
 
-bool request_is_stream(const struct request *request)
-{
-    return request && request->stream;
-}
-
 void request_end(struct request *request)
 {
     if (!request)
@@ -291,7 +237,6 @@ void request_end(struct request *request)
     while (*place != request)
         place = &(*place)->next;
     *place = request->next;
-    request->all->streams -= request->stream;
     if (request->response)
         MHD_destroy_response(request->response);
     free(request);

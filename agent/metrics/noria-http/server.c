@@ -18,7 +18,6 @@
 #define SILENCE_SECONDS 10 /* an idle client is disconnected after this time */
 #define REQUEST_MS 30000   /* the time limit for sending a request, and for reading its reply */
 #define CUT_MS 5000        /* the interval between checks for slow clients */
-#define NEVER INT64_MAX    /* the value of 'since' for endless streams */
 /* the most servers at once: the current one, and old ones that still have clients */
 #define SERVERS_MAX 8
 #define IDENTITY_MAX ((size_t)2 << 20)
@@ -28,7 +27,7 @@
 struct client {
     bool used;
     int socket;
-    int64_t since; /* The time of the last request, or of connecting; NEVER means no time limit. */
+    int64_t since; /* The time of the last request, or of connecting. */
 };
 
 struct server {
@@ -69,8 +68,7 @@ static void cut_slow(struct server *server)
 {
     int64_t now = milliseconds_now();
     for (size_t i = 0; i < CLIENTS_MAX; i++)
-        if (server->clients[i].used && server->clients[i].since != NEVER &&
-            now - server->clients[i].since > REQUEST_MS)
+        if (server->clients[i].used && now - server->clients[i].since > REQUEST_MS)
             shutdown(server->clients[i].socket, SHUT_RDWR);
     requests_cut(&server->requests);
 }
@@ -87,7 +85,7 @@ static enum MHD_Result on_request(void *arg, struct MHD_Connection *connection, 
     struct client *client =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
     if (client)
-        client->since = request_is_stream(*request) ? NEVER : milliseconds_now();
+        client->since = milliseconds_now();
     return result;
 }
 
@@ -193,13 +191,9 @@ static void take_message(int agent, struct ipc_message *message)
         MHD_quiesce_daemon(server->daemon);
     else if (message->kind == HTTP_END && server)
         end_server(server);
-    for (size_t i = 0; i < SERVERS_MAX; i++) {
-        if (servers[i].number && message->kind == HTTP_CHANGED)
-            requests_change(&servers[i].requests, message->number);
-        if (servers[i].number && message->kind == HTTP_ANSWER &&
-            requests_answer(&servers[i].requests, message))
+    for (size_t i = 0; i < SERVERS_MAX && message->kind == HTTP_ANSWER; i++)
+        if (servers[i].number && requests_answer(&servers[i].requests, message))
             break;
-    }
 }
 
 /* Wait for the agent, for a client, or for the next timeout. */

@@ -25,7 +25,6 @@ struct requests {
     int64_t server; /**< The server's number. */
     bool ending;    /**< The server is stopping, so connections are not suspended any more. */
     struct request *first;
-    unsigned streams; /**< The number of clients that are connected to /events. */
 };
 
 /**
@@ -35,9 +34,6 @@ struct requests {
  */
 enum MHD_Result request_on_call(struct requests *requests, struct MHD_Connection *connection,
                                 const char *url, const char *method, struct request **state);
-
-/** Whether a request's reply is an endless event stream. The argument may be NULL. */
-bool request_is_stream(const struct request *request);
 
 /** Free a request after it has been answered, or its client has gone. The argument may be NULL. */
 void request_end(struct request *request);
@@ -49,9 +45,6 @@ struct ipc_message;
  * server's requests.
  */
 bool requests_answer(struct requests *requests, struct ipc_message *message);
-
-/** Tell browsers that follow /events that the node's state has changed. */
-void requests_change(struct requests *requests, int64_t number);
 
 /** Time out the requests that the agent has not answered. */
 void requests_cut(struct requests *requests);
