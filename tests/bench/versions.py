@@ -4,7 +4,8 @@
                                    of edits, walks and checks only these; or 'alone', checks as
                                    many as health-alone has, on this machine; or 'idle', the
                                    processor time at rest; or 'load', the processor time and the
-                                   memory of the varied configuration, on this machine
+                                   memory of the varied configuration, on this machine; or 'page',
+                                   the processor time for an idle status page in Chromium
 
 The last line is 'ratio R', the largest of the ratios. Run by tools/bench on a kernel with ip_vs.
 One part alone, when tools/bench has built the earlier version once:
@@ -13,6 +14,7 @@ One part alone, when tools/bench has built the earlier version once:
         python3 tests/bench/versions.py build/earlier checks'
 """
 
+import contextlib
 import functools
 import itertools
 import pathlib
@@ -24,13 +26,16 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 import varied  # noqa: E402
+from browser import Browser  # noqa: E402
 from commit_scale import check_size, local, memory  # noqa: E402
-from daemon import SOURCE, YANG_DIRS, Daemon  # noqa: E402
+from daemon import SOURCE, YANG_DIRS, Daemon, free_port  # noqa: E402
 from health_checks import agent_configuration, measure, web_server  # noqa: E402
 from ipvs import LARGE, SMALL, Writes, edit, seconds_until  # noqa: E402
 from namespaces import agent  # noqa: E402
+from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, in_turn, show, spread  # noqa: E402
 from snmp_walk import wait_until_served, walk  # noqa: E402
+from status_page import TOKEN, commit  # noqa: E402
 from usage import processor_time  # noqa: E402
 
 ROUNDS, EDITS = 15, 10
@@ -51,11 +56,11 @@ class Earlier(Daemon):
 KINDS = {"earlier": Earlier, "this": Daemon}
 
 
-def compare(what, took, unit):
+def compare(what, took, unit, most=MOST):
     """Print and return the ratio of this version over the earlier one."""
     print(f"versions: {what}: {spread(took['this'], unit)}, earlier "
           f"{spread(took['earlier'], unit)}")
-    return show(f"versions: {what}", Ratio(took["this"], took["earlier"]), MOST).median
+    return show(f"versions: {what}", Ratio(took["this"], took["earlier"]), most).median
 
 
 def bench_edits(sessions, size):
@@ -137,6 +142,43 @@ def bench_load():
     return compare("processor time of a load for each real server", took, "us")
 
 
+def bench_page():
+    """Processor time of an agent with an open page, less that of its twin without a page."""
+    def start(kind):
+        daemon = kind(stack.enter_context(tempfile.TemporaryDirectory()), null="all").start()
+        stack.callback(daemon.stop)
+        port = free_port()
+        with daemon.session(timeout=600) as session:
+            session.set(varied.configuration(LARGE))
+            session.set(varied.passing(LARGE))
+        commit(daemon, f"set metrics openmetrics enabled true port {port} token {TOKEN}",
+               "set metrics sampling interval 3600")  # A sample costs far more than the page.
+        return daemon.process.pid, f"http://wall:{TOKEN}@127.0.0.1:{port}/"
+
+    def seconds():
+        before = [processor_time(pid) for pid in pids]
+        time.sleep(IDLE)
+        return [(processor_time(pid) - old) / IDLE for pid, old in zip(pids, before)]
+
+    def is_live(browser):
+        return "Live" in browser.run("return document.getElementById('live').innerText") \
+            and f"{LARGE} virtual servers" in browser.run("return document.body.innerText")
+
+    with contextlib.ExitStack() as stack:
+        pids, urls = zip(*(start(kind) for kind in KINDS.values() for _ in range(2)))
+        browsers = [stack.enter_context(Browser()) for _ in KINDS]
+        for browser, url in zip(browsers, urls[::2]):
+            browser.open(url)
+            wait_for(functools.partial(is_live, browser), "the page")
+        time.sleep(IDLE / 2)  # until the work that follows the load is done
+        rounds = [seconds() for _ in range(PAIRS)]
+        assert all(map(is_live, browsers))
+    print(f"versions: a second without a page: {spread([one[3] for one in rounds])}")
+    return compare(f"a second of an idle page beside {LARGE} virtual servers",
+                   {name: [one[2 * at] - one[2 * at + 1] for one in rounds]
+                    for at, name in enumerate(KINDS)}, "ms", 2)
+
+
 def main(parts):
     ratios = []
     for size in (SMALL, LARGE):
@@ -151,6 +193,8 @@ def main(parts):
             ratios.append(bench_idle({"earlier": earlier, "this": this}))
     if "load" in parts:
         ratios.append(bench_load())
+    if "page" in parts:
+        ratios.append(bench_page())
     if "checks" in parts:
         ratios.append(bench_checks(CHECKS))
     if "alone" in parts:
