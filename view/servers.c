@@ -116,8 +116,8 @@ char *view_describe_sorry(const struct lyd_node *sorry)
     return view_text(&row,
                      "[{" HEALTH "state!=unchecked} is {" HEALTH "state}[ ({" HEALTH
                      "since:age})][{in-use=true}, and]]"
-                     "[{in-use=true}[{" HEALTH
-                     "state=down} gets the clients| serves in their place]][: {#WHY}][; {#ORDER}]");
+                     "[{in-use=true}[{" HEALTH "state=down} gets the clients| serves in their "
+                                               "place]][: {#WHY}][; {#ORDER}][; tags {#TAGS}]");
 }
 
 static void write_why(FILE *out, const struct view_row *row)

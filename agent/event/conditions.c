@@ -27,6 +27,7 @@ struct conditions {
     uv_async_t wake; /* asks the core thread to set the timer */
     uv_mutex_t lock; /* protects the fields below, and serialises the changes of alarms */
     struct hash_table published;
+    uint64_t changes;        /* see conditions_count_changes() */
     int64_t next;            /* when the timer is to run, or NEVER */
     struct left_alarm *left; /* the alarms that were active at the start, sorted by resource */
     size_t left_count;
@@ -315,6 +316,16 @@ static void update_alarms(struct conditions *conditions, const struct published 
     wake_at(conditions, next);
 }
 
+static bool has_same_conditions(const struct published *before, const struct published *after)
+{
+    if (!before)
+        return !after->sorted_count && !after->object_count;
+    for (size_t i = 0; i < after->sorted_count; i++)
+        if (!published_find(before, after->sorted[i]))
+            return false;
+    return before->sorted_count == after->sorted_count;
+}
+
 static void publish(struct agent *agent, const struct scope *scope, struct judgement *judgement,
                     const char *over)
 {
@@ -328,6 +339,7 @@ static void publish(struct agent *agent, const struct scope *scope, struct judge
     const int64_t now = milliseconds_now();
     struct published *before = hash_table_find(&conditions->published, hash, has_scope, scope);
     struct published *after = published_new(scope, judgement, before, now);
+    conditions->changes += !has_same_conditions(before, after);
     update_covers(conditions, after);
     update_alarms(conditions, before, after, over, now);
     if (before)
@@ -390,6 +402,14 @@ void conditions_settle(struct agent *agent, const struct condition_table *table,
 }
 
 /* Reading. */
+
+uint64_t conditions_count_changes(struct agent *agent)
+{
+    uv_mutex_lock(&agent->conditions->lock);
+    const uint64_t changes = agent->conditions->changes;
+    uv_mutex_unlock(&agent->conditions->lock);
+    return changes;
+}
 
 bool condition_has_alarm(struct agent *agent, const struct condition_kind *kind,
                          const char *resource, const char *qualifier, const char *impacted)

@@ -68,6 +68,9 @@ void conditions_publish_one(struct agent *agent, const struct condition_kind *ki
                             const char *resource, const char *qualifier,
                             struct judgement *judgement, const char *over);
 
+/** Count the publications by which a condition has begun or ended. The service must be running. */
+uint64_t conditions_count_changes(struct agent *agent);
+
 /**
  * Start the condition service, and set agent->conditions and agent->suspect. Call it after
  * alarms_start(). Core thread.

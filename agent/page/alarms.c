@@ -110,7 +110,7 @@ void page_put_alarms(struct page_writer *page)
     text_add_string(&page->body, "</ul></section>");
 }
 
-static void put_conditions(struct page_writer *page, bool notes)
+void page_put_conditions(struct page_writer *page, bool notes)
 {
     const struct view_status *node_status = &page->state->node_status;
     size_t count = 0;
@@ -137,10 +137,4 @@ static void put_conditions(struct page_writer *page, bool notes)
         page_put_more(page, count - ALARMS_MOST, notes ? 0 : count - ALARMS_MOST, "", "status");
     if (count)
         text_add_string(&page->body, "</ul></section>");
-}
-
-void page_put_findings(struct page_writer *page)
-{
-    put_conditions(page, false);
-    put_conditions(page, true);
 }

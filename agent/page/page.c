@@ -123,8 +123,9 @@ static void put_sections(struct page_writer *page)
 {
     text_add_string(&page->body, "<div class=\"sections\"><div class=\"first\">");
     page_put_alarms(page);
-    page_put_findings(page);
+    page_put_conditions(page, false);
     page_put_servers(page);
+    page_put_conditions(page, true);
     text_add_string(&page->body, "</div><div class=\"second\">");
     page_put_section(page, &view_group);
     for (const struct view_section *const *section = view_registry; *section; section++)

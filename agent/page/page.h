@@ -39,10 +39,10 @@ const char *page_policy(void);
 /** Write the active alarms, the most severe first. Defined in alarms.c. */
 void page_put_alarms(struct page_writer *page);
 /**
- * Write the status page's two sections for problems that have no alarm: one for faults, and one for
- * operator overrides and changes in progress. Defined in alarms.c.
+ * Write one section for the conditions that have no alarm. Defined in alarms.c.
+ * @param notes Write the orders, hints and changes in progress, and not the faults.
  */
-void page_put_findings(struct page_writer *page);
+void page_put_conditions(struct page_writer *page, bool notes);
 /** Write the virtual servers, those with faults first. Defined in servers.c. */
 void page_put_servers(struct page_writer *page);
 /** Write the tables of an engine or of the device group. Defined in rows.c. */

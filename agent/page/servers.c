@@ -104,7 +104,7 @@ static void put_reals(struct page_writer *page, const struct lyd_node *server,
     for (size_t i = 0; i < count; i++)
         put_real(page, &reals->list[i]);
     DATA_FOR(server, "sorry-server", sorry)
-        if (data_is(sorry, "health/status/state", "up") && !is_notable(sorry))
+        if (!is_notable(sorry))
             put_sorry(page, sorry);
     AUTO_FREE char *command = xformat("servers %s", name);
     page_put_more_rows(page, reals, count, "", command);

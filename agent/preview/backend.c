@@ -53,9 +53,11 @@ static void renew_notes(struct previews *previews, struct agent *agent)
     judgement_free(&previews->notes);
     AUTO_SNAPSHOT struct snapshot *effective = agent_running(agent);
     loose_references_find(agent->schema, effective, note_dangling, &previews->notes);
+    AUTO_FREE char *rest = xformat(" In all, %zu settings have no effect; the status names %d.",
+                                   preview.count, NOTES_MAX);
     for (size_t i = 0; i < preview.count && i < NOTES_MAX; i++)
-        judgement_add_for(&previews->notes, NO_EFFECT, preview.effects[i].setting, "%s",
-                          preview.effects[i].text);
+        judgement_add_for(&previews->notes, NO_EFFECT, preview.effects[i].setting, "%s%s",
+                          preview.effects[i].text, !i && preview.count > NOTES_MAX ? rest : "");
     preview_end(&preview);
     snapshot_unref(previews->reviewed);
     previews->reviewed = TAKE(snapshot);

@@ -289,6 +289,9 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
         publish_server_conditions(check->server);
         publish_quorum_conditions(check->server->service);
         hold_if_new(check->server);
+    } else if (!passed && check->server->health == STEERING_DOWN && !check->server->history &&
+               probe_status(subscriber->probe)->failures == 1) {
+        publish_server_conditions(check->server); /* Its alarm lacks the error since the start. */
     }
     if (passed) {
         uv_mutex_lock(&check->server->service->engine->lock);

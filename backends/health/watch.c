@@ -60,7 +60,7 @@ static const char *find_error(const struct health_server *server)
 {
     if (server->history)
         return server->history->error;
-    for (size_t i = 0; !server->since && i < server->check_count; i++) {
+    for (size_t i = 0; i < server->check_count; i++) {
         const struct probe_status *status = probe_status(server->checks[i].subscriber.probe);
         if (status->failures)
             return status->error;

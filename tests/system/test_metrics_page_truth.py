@@ -1,8 +1,10 @@
 """Each count, age, colour and graph of the status page is true, for each user and at each size."""
 
+import contextlib
 import re
 import socket
 import subprocess
+import threading
 
 import pytest
 
@@ -10,7 +12,7 @@ from cli import noria
 from daemon import free_port
 from health import Listener
 from netconf import wait_for
-from status_page import OLGA, TOKEN, add_olga, commit, page, text_of
+from status_page import BEARER, OLGA, TOKEN, add_olga, commit, fetch, page, text_of
 
 SERVERS = "/noria-virtual-server:virtual-servers"
 CHECKS = "health delay-loop 200ms warmup 1s retry 0 check port tcp"
@@ -51,6 +53,17 @@ def wait_for_text(port, part, pattern, **login):
                         pause=0.3)
     except AssertionError as error:
         raise AssertionError(f"{error} in {text_of(port, part, **login)[-2000:]}") from None
+
+
+def restart(daemon, port):
+    def serves():
+        with contextlib.suppress(ConnectionError):
+            return page(port)
+        return False
+
+    daemon.stop()
+    daemon.start()
+    wait_for(serves, "the page")
 
 
 def colours(port, **login):
@@ -155,6 +168,35 @@ def test_metrics_page_gives_a_new_failure_its_own_age(daemon, port):
     new, old = wait_for_text(port, "alarms", r"db \S+ real-server-down \D+ (\d+) s major "
                                              r"web \S+ real-server-down \D+ (\d+) s").groups()
     assert int(old) - int(new) >= 4
+
+
+def test_metrics_page_hears_of_a_check_that_passes_without_an_event(daemon, port):
+    """A look at the page opens no session, which would be an event."""
+    answer = threading.Event()
+    slow = Listener(lambda peer: peer.recv(999) and answer.wait(30)
+                    and peer.send(b"HTTP/1.0 200 OK\r\n\r\n"))
+    commit(daemon, *checked("web", 0, slow.port, checks="health warmup 0 timeout 30s check m http"))
+    wait_for(lambda: slow.accepted, "the check")
+    restart(daemon, port)
+    wait_for_text(port, "server-web", "checking")
+    before = fetch(port, "/changes", **BEARER)[2]
+    answer.set()
+    wait_for_text(port, "server-web", f"{slow.port} up")
+    assert fetch(port, "/changes", **BEARER)[2] != before
+
+
+def test_metrics_page_has_the_error_of_a_check_again_after_a_restart(daemon, port):
+    commit(daemon, *checked("web", 0, Listener().port, free_port()))
+    wait_for_text(port, "alarms", "Connection refused")
+    restart(daemon, port)
+    wait_for_text(port, "server-web", "Connection refused")
+    wait_for_text(port, "alarms", "Connection refused")
+
+
+def test_metrics_page_counts_the_hints_that_the_status_leaves_out(daemon, port):
+    commit(daemon, *(line for n in range(25) for line in checked(
+        f"web{n}", n, 1, checks="health check m imap verify true")))
+    wait_for_text(port, "notes", "In all, 25 settings have no effect")
 
 
 def test_metrics_page_counts_the_virtual_servers_that_a_user_may_read(daemon, port):
