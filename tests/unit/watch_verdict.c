@@ -15,6 +15,8 @@
 #define OLD "/noria-vrrp:vrrp/instance[name='old']" /* The commit has renamed it to web. */
 #define NEW "/noria-vrrp:vrrp/instance[name='new']" /* The commit has created it. */
 #define SHOP "/noria-virtual-server:virtual-servers/virtual-server[name='shop']" /* Unchanged. */
+#define BLOG "/noria-virtual-server:virtual-servers/virtual-server[name='blog']" /* Changed. */
+#define MAIL "/noria-vrrp:vrrp/instance[name='mail']"                            /* Unchanged. */
 #define DB "/noria-cluster:cluster/status/resource[name='db']"
 
 #define EFFECT_S 5
@@ -24,14 +26,15 @@
 #define FAULT(OBJECT, CAUSE) FINDING(EVIDENCE_FAULT, OBJECT, CAUSE, END_UNKNOWN)
 #define PARTIAL(OBJECT, CAUSE) FINDING(EVIDENCE_PARTIAL, OBJECT, CAUSE, END_UNKNOWN)
 #define ADVISORY FINDING(EVIDENCE_ADVISORY, WEB, "script", END_UNKNOWN)
-#define AWAITED FINDING(EVIDENCE_AWAITED, WEB, "checks", END_BY_ENGINE)
+#define UNCHECKED(OBJECT) FINDING(EVIDENCE_AWAITED, OBJECT, "checks", END_BY_ENGINE)
+#define AWAITED UNCHECKED(WEB)
 #define PENDING FINDING(EVIDENCE_PENDING, WEB, "learning", END_UNKNOWN)
 #define START FINDING(EVIDENCE_PENDING, DB, "start", END_OF_START)
 
-/* The evidence of a pair. {0} is a healthy one, where one member serves WEB and DB. */
+/* The evidence of a pair. {0} is a healthy one, where one member serves WEB, MAIL and DB. */
 struct world {
-    struct evidence_finding alpha[2], bravo;                   /* The text is also the cause. */
-    enum { PRESENT, ABSENT, IN_MAINTENANCE, SILENT } presence; /* of bravo */
+    struct evidence_finding alpha[2], bravo; /* The text is also the cause. */
+    enum { PRESENT, ABSENT, IN_MAINTENANCE, SILENT, UNASKED } presence; /* of bravo */
     int more_masters, more_databases;
 };
 
@@ -167,6 +170,84 @@ static const struct {
      EFFECT_S,
      "bravo has not reported",
      {.presence = SILENT}},
+    {"a member that has not heard of the watch",
+     DECISION_DONE,
+     EFFECT_S,
+     "bravo has not reported",
+     {.presence = UNASKED}},
+    {"a fault of a member that sent no baseline",
+     DECISION_DONE,
+     EFFECT_S,
+     "bravo has not reported",
+     {.bravo = FAULT(WEB, "down")},
+     {.presence = SILENT}},
+    {"a fault of a member whose maintenance ends",
+     DECISION_DONE,
+     EFFECT_S,
+     NULL,
+     {.bravo = FAULT(WEB, "down")},
+     {.presence = IN_MAINTENANCE}},
+    {"a script that fails beside a silent member",
+     DECISION_DONE,
+     EFFECT_S,
+     "bravo has not reported",
+     {{ADVISORY}, .presence = SILENT}},
+    {"a script that fails on the only member in service",
+     DECISION_GO_BACK,
+     0,
+     "script",
+     {{ADVISORY}, .presence = IN_MAINTENANCE},
+     {.presence = IN_MAINTENANCE}},
+    {"a slow first check beside a failed script",
+     DECISION_DONE,
+     20,
+     NULL,
+     {{AWAITED}},
+     {{ADVISORY}},
+     .turn_s = 20},
+    {"an unchanged instance still awaits its first check",
+     DECISION_DONE,
+     EFFECT_S,
+     NULL,
+     {{UNCHECKED(MAIL)}},
+     {{UNCHECKED(MAIL)}}},
+    {"the first check of an unchanged virtual server fails",
+     DECISION_DONE,
+     EFFECT_S,
+     NULL,
+     {{FAULT(SHOP, "quorum")}},
+     {{UNCHECKED(SHOP)}}},
+    {"the first check of a changed virtual server fails",
+     DECISION_GO_BACK,
+     0,
+     "quorum",
+     {{FAULT(BLOG, "quorum")}},
+     {{UNCHECKED(BLOG)}}},
+    {"an unchanged instance fails that served before its first check",
+     DECISION_GO_BACK,
+     1,
+     "down",
+     {{FAULT(MAIL, "down")}},
+     {{UNCHECKED(MAIL)}}},
+    {"the restart of a resource that had a fault before",
+     DECISION_DONE,
+     20,
+     NULL,
+     {{START, FAULT(DB, "failed")}},
+     {{PARTIAL(DB, "degraded")}},
+     .turn_s = 20},
+    {"a clone fails on one node while another service starts",
+     DECISION_DONE,
+     20,
+     NULL,
+     {{FINDING(EVIDENCE_PENDING, WEB, "start", END_OF_START),
+       PARTIAL(DB, "cluster-resource-failed")}},
+     .turn_s = 20},
+    {"a resource that now runs on both members",
+     DECISION_DONE,
+     EFFECT_S,
+     NULL,
+     {.more_databases = 1}},
 };
 
 static struct report *write_report(const struct evidence_finding *findings, size_t count,
@@ -183,13 +264,18 @@ static struct evidence *write_evidence(const struct world *world, const char *in
 {
     const enum duty duty = world->presence == IN_MAINTENANCE ? DUTY_MAINTENANCE : DUTY_IN_SERVICE;
     const bool reports = world->presence != ABSENT && world->presence != SILENT;
+    struct report *bravo = world->presence == UNASKED ? report_new(json_object())
+                           : reports                  ? write_report(&world->bravo, 1, duty)
+                                                      : NULL;
     struct evidence *evidence = xcalloc(1, sizeof(*evidence));
     evidence->reports = (struct reports){
         {{"alpha", write_report(world->alpha, COUNT(world->alpha), DUTY_IN_SERVICE)},
-         {"bravo", reports ? write_report(&world->bravo, 1, duty) : NULL}},
+         {"bravo", bravo}},
         world->presence == ABSENT ? 1 : 2};
     ARRAY_APPEND(evidence->services, evidence->service_count, evidence->service_room,
                  {DB, SERVICE_RESOURCE, "db", 1 + world->more_databases, SERVICE_IDLE_MS});
+    ARRAY_APPEND(evidence->services, evidence->service_count, evidence->service_room,
+                 {MAIL, SERVICE_INSTANCE, "mail", 1, 10000});
     ARRAY_APPEND(evidence->services, evidence->service_count, evidence->service_room,
                  {instance, SERVICE_INSTANCE, "web", 1 + world->more_masters, 10000});
     return evidence;
@@ -198,7 +284,7 @@ static struct evidence *write_evidence(const struct world *world, const char *in
 static void each_course_has_its_decision(void **state)
 {
     CLEANUP(watch_scope_clear)
-    struct watch_scope scope = {.changed = json_pack("{s[]}", WEB),
+    struct watch_scope scope = {.changed = json_pack("{s[] s[]}", WEB, BLOG),
                                 .exempt = json_pack("{sb}", NEW, true),
                                 .renamed = json_pack("{ss}", OLD, WEB),
                                 .effect_ms = EFFECT_S * INT64_C(1000)};
@@ -232,8 +318,12 @@ static void a_rollback_has_taken_effect_when_no_fault_is_worse(void **state)
         {false, {{FAULT(WEB, "down")}}, {{ADVISORY}}},
         {true, {.bravo = ADVISORY}, {.presence = IN_MAINTENANCE}},
         {true, {.presence = ABSENT}},
+        {true, {.presence = SILENT}},
+        {true, {.bravo = FAULT(WEB, "down"), .presence = IN_MAINTENANCE}},
+        {true, {.bravo = ADVISORY}, {.presence = ABSENT}},
+        {true, {{FAULT(NEW, "down")}}},
     };
-    const struct watch_scope scope = {0};
+    CLEANUP(watch_scope_clear) struct watch_scope scope = {.exempt = json_pack("{sb}", NEW, true)};
     for (size_t i = 0; i < COUNT(rows); i++) {
         CLEANUP(watch_trial_clear)
         struct watch_trial trial = {&scope, .before = write_evidence(&rows[i].before, WEB)};
