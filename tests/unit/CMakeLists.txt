@@ -40,3 +40,10 @@ if(TARGET unit_confirmed)
   target_link_options(unit_confirmed PRIVATE -Wl,--wrap=transactions_submit
     -Wl,--wrap=transactions_newest)
 endif()
+
+# This one answers in place of Slurm's programs, and of the rest of the agent.
+if(TARGET unit_compute_maintenance)
+  target_link_options(unit_compute_maintenance PRIVATE -Wl,--wrap=command_start
+    -Wl,--wrap=compute_has_slurmd -Wl,--wrap=conditions_publish
+    -Wl,--wrap=readiness_in_maintenance -Wl,--wrap=readiness_set_remaining)
+endif()
