@@ -67,13 +67,40 @@ static void test_two_cancel_while_the_rollback_begins_again(void **state)
     confirmed_part_clear(&part);
 }
 
+/* A confirmed commit that follows a watch counts as watched until the next review. */
+static void test_a_wrong_token_cancels_nothing_just_after_a_watch(void **state)
+{
+    const struct commit_terms terms = {.confirmed = true, .timeout = 600, .persist = "right"};
+    struct confirmed_part part = {.confirmed = agent.confirmed, .terms = &terms, .session = 1};
+    struct transaction_request commit = {.base = agent.running, .user = "olga"};
+    int outcome = -1;
+    struct confirmed_cancel cancel = {agent.confirmed, 2, "wrong", answered, &outcome, "olga"};
+    confirmed_set_watched(agent.confirmed, true);
+    confirmed_govern(&part, &commit);
+    finish(&commit, DONE, false);
+    assert_true(confirmed_is_watched(agent.confirmed));
+    confirmed_cancel(&cancel);
+    assert_int_equal(outcome, REFUSED);
+    cancel.ends_watch = true;
+    outcome = -1;
+    confirmed_cancel(&cancel);
+    assert_int_equal(outcome, REFUSED);
+    assert_int_equal(submissions, 0);
+    cancel.persist_id = "right";
+    confirmed_cancel(&cancel);
+    finish(submitted, DONE, false);
+    assert_int_equal(outcome, DONE);
+    confirmed_part_clear(&part);
+}
+
 static int begin(void **state)
 {
     struct error error = {0};
-    if (given_schema(state) || uv_loop_init(&agent.loop))
+    agent = (struct agent){.schema = schema};
+    submissions = 0;
+    if (uv_loop_init(&agent.loop))
         return -1;
     log_set_level(LOG_LEVEL_ERROR);
-    agent.schema = schema;
     agent.locks = locks_new();
     return snapshot_new_empty(schema, &agent.running, &error) ||
            transactions_new(&agent, agent.running, &agent.transactions, &error) ||
@@ -89,7 +116,7 @@ static int end(void **state)
     transactions_free(agent.transactions);
     locks_free(agent.locks);
     snapshot_unref(agent.running);
-    return uv_loop_close(&agent.loop) || forget_schema(state);
+    return uv_loop_close(&agent.loop);
 }
 
 int main(void)
@@ -97,6 +124,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_two_cancel_while_the_rollback_begins_again, begin,
                                         end),
+        cmocka_unit_test_setup_teardown(test_a_wrong_token_cancels_nothing_just_after_a_watch,
+                                        begin, end),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, given_schema, forget_schema);
 }
