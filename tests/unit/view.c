@@ -180,6 +180,21 @@ static void a_real_server_has_its_check_and_its_order_apart(void **state)
     }
 }
 
+#define ALARM(RESOURCE, TYPE)                                                                      \
+    "<alarms><alarm-list><alarm><resource>" RESOURCE "</resource><alarm-type-id>a:" TYPE           \
+    "</alarm-type-id><is-cleared>false</is-cleared><perceived-severity>major</"                    \
+    "perceived-severity></alarm></alarm-list></alarms>"
+
+/* A user who may read only the alarms. */
+static void an_alarm_gives_the_word_unless_the_state_says_the_same(void **state)
+{
+    expect_rows(ONE_REAL(CHECK("down", "")) ALARM(REAL("10.0.0.1", "80"), "real-server-down"),
+                &view_real_servers, "{*}", "warning down");
+    expect_rows(ONE_REAL(CHECK("up", "") ORDER("drain", ""))
+                    ALARM(REAL("10.0.0.1", "80"), "real-server-slow"),
+                &view_real_servers, "{*}", "warning real server slow");
+}
+
 static void each_faulty_server_is_named_once_and_the_worst_first(void **state)
 {
     char *names[4];
@@ -211,6 +226,8 @@ static void a_value_fills_only_the_columns_of_its_interval(void **state)
     assert_memory_equal(chart.values, ((double[]){2, -1, -1, -1, -1, -1, -1, 7, -1, 0}),
                         10 * sizeof(double));
     assert_true(chart.peak == 7);
+    chart_add(&chart, 1130, 40, 5); /* The interval ends after the chart. */
+    assert_true(chart.values[9] == 5 && chart.values[10] == 0);
     assert_string_equal(chart_label(0.25, false).text, "0.25");
     assert_string_equal(chart_label(12345, false).text, "12.3k");
     assert_string_equal(chart_label(23.5 * (1 << 30), true).text, "23.5 GiB");
@@ -305,6 +322,52 @@ static void a_volume_has_a_row_for_each_peer_and_the_verdict_of_its_parts(void *
                 "warning r0 a behind; warning b behind 7 %");
 }
 
+#define VRRP "/noria-vrrp:vrrp"
+#define INSTANCE VRRP "/instance[name='web']"
+#define AN_INSTANCE(LEAVES) "<vrrp><instance><name>web</name>" LEAVES "</instance></vrrp>"
+#define ROLE(NAME) AN_INSTANCE("<state>" NAME "</state>")
+
+static void a_role_stays_beside_a_condition_that_does_not_replace_it(void **state)
+{
+    static const struct {
+        const char *reply, *text;
+    } cases[] = {
+        {ROLE("backup") NODE_STATUS(0, ENTRY("note", "well", "ordered", INSTANCE, "handed over")),
+         "noted backup, handed over"},
+        {ROLE("master") NODE_STATUS(1, FAULT("critical", INSTANCE, "two masters")),
+         "critical two masters"},
+        /* The last known role may be outdated. */
+        {ROLE("master") NODE_STATUS(1, ENTRY("reason", "warning", "unknown", VRRP, "unknown")),
+         "warning unknown"},
+        /* keepalived has not told a role yet. */
+        {AN_INSTANCE("") NODE_STATUS(0, ENTRY("note", "well", "pending", VRRP, "starting")),
+         "noted starting"},
+        {AN_INSTANCE("") ALARM(INSTANCE, "vrrp-not-started"), "warning vrrp not started"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++)
+        expect_rows(cases[i].reply, section_of("vrrp")->tables, "{*}", cases[i].text);
+}
+
+#define GROUP "/s:storage/volume-group[name='vg']"
+#define PART GROUP "/logical-volume[name='lv']"
+#define A_GROUP(LEAVES) "<storage><volume-group><name>vg</name>" LEAVES "</volume-group></storage>"
+
+static void a_volume_group_tells_of_itself_before_its_parts(void **state)
+{
+    static const struct {
+        const char *reply, *text;
+    } cases[] = {
+        {A_GROUP("") NODE_STATUS(2, FAULT("critical", PART, "not mounted")
+                                        FAULT("warning", GROUP, "partial")),
+         "critical partial"},
+        /* Access control hides the status. An operator's order explains the alarm. */
+        {A_GROUP("") ALARM(PART, "not-mounted"), "warning not mounted"},
+        {A_GROUP(ORDER("stop", "")) ALARM(PART, "not-mounted"), "warning stopped by order"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++)
+        expect_rows(cases[i].reply, section_of("storage")->tables, "{*}", cases[i].text);
+}
+
 static void texts_of_a_verdict_stay_text(void **state)
 {
     struct given made =
@@ -327,6 +390,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_row_is_drawn_by_the_verdict),
         cmocka_unit_test(a_real_server_has_its_check_and_its_order_apart),
+        cmocka_unit_test(an_alarm_gives_the_word_unless_the_state_says_the_same),
         cmocka_unit_test(each_faulty_server_is_named_once_and_the_worst_first),
         cmocka_unit_test(a_value_fills_only_the_columns_of_its_interval),
         cmocka_unit_test(only_invisible_controls_mislead),
@@ -335,6 +399,8 @@ int main(void)
         cmocka_unit_test(paths_of_a_verdict_keep_their_keys),
         cmocka_unit_test(a_resource_has_all_its_nodes_and_its_verdict),
         cmocka_unit_test(a_volume_has_a_row_for_each_peer_and_the_verdict_of_its_parts),
+        cmocka_unit_test(a_role_stays_beside_a_condition_that_does_not_replace_it),
+        cmocka_unit_test(a_volume_group_tells_of_itself_before_its_parts),
         cmocka_unit_test(texts_of_a_verdict_stay_text),
     };
     if (ly_ctx_new(NULL, 0, &ctx))
