@@ -19,7 +19,8 @@ struct look {
     const struct reports *reports;
     const struct report *own;
     struct move_progress *progress;
-    bool busy; /* An engine still works on the move, within time limits of its own. */
+    bool busy;     /* An engine still works on the move, within time limits of its own. */
+    bool has_jobs; /* Jobs may still run. No service waits for them. */
     /* The following fields are about the service that is being judged. */
     struct moved_service *service;
     enum moved_phase last_phase;
@@ -522,9 +523,12 @@ static void add_engines_work(struct look *look)
         const char *engine = work.list[i].name;
         if (look->facts->forced && !strcmp(engine, READINESS_DOUBT))
             continue;
-        await_work(look,
-                   strcmp(engine, READINESS_REAL_SERVERS) ? &look->busy : &look->progress->drains,
-                   work.list[i].text);
+        bool *flag = &look->busy;
+        if (!strcmp(engine, READINESS_REAL_SERVERS))
+            flag = &look->progress->drains;
+        else if (!strcmp(engine, READINESS_JOBS) || !strcmp(engine, READINESS_DOUBT))
+            flag = &look->has_jobs;
+        await_work(look, flag, work.list[i].text);
     }
     if (look->facts->returns && !look->facts->forced && look->facts->obstacle)
         await_work(look, &look->busy, look->facts->obstacle);
@@ -535,7 +539,8 @@ static void decide(const struct look *look, const struct service_evidence *evide
     const struct move_facts *facts = look->facts;
     struct move_progress *progress = look->progress;
     const struct decision decision = service_evidence_decide(evidence, facts->count, facts->now);
-    progress->step = decision.step == DECISION_DONE && look->busy ? DECISION_WAIT : decision.step;
+    const bool has_work = look->busy || look->has_jobs;
+    progress->step = decision.step == DECISION_DONE && has_work ? DECISION_WAIT : decision.step;
     if (progress->step == DECISION_GO_BACK) {
         progress->reason = decision.cause->reason;
         progress->is_vacant = decision.cause->faults.extent == FAULTS_VACANT;

@@ -192,6 +192,9 @@ bool readiness_may_serve(uint64_t ordered, const struct lyd_node *entry);
 /** The engine for readiness_set_remaining() whose work is the connections of clients. */
 #define READINESS_REAL_SERVERS "real-servers"
 
+/** The engine for readiness_set_remaining() whose work is the jobs of a compute pool. */
+#define READINESS_JOBS "compute"
+
 /** The engine for readiness_set_remaining() whose work may not exist. A forced move ignores it. */
 #define READINESS_DOUBT "doubt"
 

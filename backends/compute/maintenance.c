@@ -184,7 +184,7 @@ static void on_pinged(void *arg, const struct program_result *result)
  */
 static void report(const struct compute *compute, const char *jobs, const char *doubt)
 {
-    readiness_set_remaining(compute->backend->agent, "compute", jobs);
+    readiness_set_remaining(compute->backend->agent, READINESS_JOBS, jobs);
     readiness_set_remaining(compute->backend->agent, READINESS_DOUBT, doubt);
 }
 

@@ -7,6 +7,13 @@
 #include "tests/unit/move_play.h"
 
 static const struct play leaving_stateful[] = {
+    {"running jobs hold no undo up", BACK_AT, 30, "no other", VOLUME, {HAS_JOBS}},
+    {"nor do jobs that may exist",
+     BACK_AT,
+     30,
+     "no other",
+     VOLUME,
+     {{.duty = DUTY_MAINTENANCE, .remaining = READINESS_DOUBT}}},
     {"a slow release",
      DONE_AT,
      200,
