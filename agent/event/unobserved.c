@@ -124,13 +124,24 @@ static void check_object(struct walk *walk, const struct lyd_node *object)
                       ->resource);
 }
 
-static void check_below(struct walk *walk, const struct lyd_node *node)
+/* An entry knows its own path, which lyd_path() would take much longer to build. */
+static bool is_covered(const struct walk *walk, const struct entry *entry)
+{
+    char path[256];
+    const size_t length = strlen(entry->unit->path);
+    if (length + strlen(entry->key) >= sizeof(path))
+        return false;
+    strcpy(stpcpy(path, entry->unit->path), entry->key);
+    return hash_table_find_text(&walk->covered, path);
+}
+
+static void check_below(struct walk *walk, const struct entry *entry, const struct lyd_node *node)
 {
     bool leads_on = false;
     if (*nodes_slot(&walk->seen, node))
         return;
     for (const struct lysc_node **list = walk->lists; *list; list++) {
-        if (*list == node->schema)
+        if (*list == node->schema && !(node == entry->node && is_covered(walk, entry)))
             check_object(walk, node);
         for (const struct lysc_node *above = (*list)->parent; above; above = above->parent)
             leads_on |= above == node->schema;
@@ -138,7 +149,7 @@ static void check_below(struct walk *walk, const struct lyd_node *node)
     for (const struct lyd_node *child = leads_on ? lyd_child(node) : NULL; child;
          child = child->next)
         if (child->schema && child->schema->nodetype & (LYS_CONTAINER | LYS_LIST | LYS_LEAFLIST))
-            check_below(walk, child);
+            check_below(walk, entry, child);
 }
 
 static const struct unit *unit_of(const struct schema *schema, const struct lysc_node *target)
@@ -163,8 +174,8 @@ static void check_entries(struct walk *walk, const struct schema *schema)
         if (!unit || first_of_unit != list)
             continue;
         size_t count, first = snapshot_range(walk->running, unit, &count);
-        for (size_t i = 0; i < count; i++)
-            check_below(walk, walk->running->entries[first + i]->node);
+        for (size_t i = first; i < first + count; i++)
+            check_below(walk, walk->running->entries[i], walk->running->entries[i]->node);
     }
 }
 
