@@ -144,14 +144,24 @@ static void add(netsnmp_variable_list **variables, unsigned id, enum snmp_kind k
     add_named(variables, name, length, kind, value);
 }
 
+/* lyd_find_path() compiles its path at each call, and most paths are plain names. */
+static const struct lyd_node *find_leaf(const struct lyd_node *event, const char *path)
+{
+    struct lyd_node *leaf = NULL;
+    if (!strpbrk(path, "/:["))
+        return child_node(event, path);
+    return lyd_find_path(event, path, 0, &leaf) == LY_SUCCESS ? leaf : NULL;
+}
+
 static bool value_of(const struct snmp_notified *object, const struct lyd_node *event,
                      struct snmp_value *value)
 {
-    struct lyd_node *leaf = NULL;
     const char *const paths[] = {object->leaf, object->other};
-    for (size_t i = 0; i < 2 && paths[i]; i++)
-        if (lyd_find_path(event, paths[i], 0, &leaf) == LY_SUCCESS)
+    for (size_t i = 0; i < 2 && paths[i]; i++) {
+        const struct lyd_node *leaf = find_leaf(event, paths[i]);
+        if (leaf)
             return snmp_value_of(object->kind, leaf, value);
+    }
     return false;
 }
 
