@@ -55,22 +55,50 @@ static json_t *find_section(const struct report *report, const char *name, enum 
     return json_object_get(json_object_get(report->json, name), service_keys[kind]);
 }
 
+/* The sections for one kind of service. */
+struct sections {
+    json_t *binding, *causes, *down_real_servers, *failing, *fitness, *fragile, *losses, *names,
+        *notes, *orders, *outages, *serving, *sights, *sorry, *starts;
+};
+
+static struct sections find_sections(const struct report *report, enum service_kind kind)
+{
+    return (struct sections){.binding = find_section(report, REPORT_BINDING, kind),
+                             .causes = find_section(report, REPORT_CAUSES, kind),
+                             .down_real_servers =
+                                 find_section(report, REPORT_DOWN_REAL_SERVERS, kind),
+                             .failing = find_section(report, REPORT_FAILING, kind),
+                             .fitness = find_section(report, REPORT_FITNESS, kind),
+                             .fragile = find_section(report, REPORT_FRAGILE, kind),
+                             .losses = find_section(report, REPORT_LOSSES, kind),
+                             .names = find_section(report, REPORT_NAMES, kind),
+                             .notes = find_section(report, REPORT_NOTES, kind),
+                             .orders = find_section(report, REPORT_ORDERS, kind),
+                             .outages = find_section(report, REPORT_OUTAGES, kind),
+                             .serving = find_section(report, REPORT_SERVING, kind),
+                             .sights = find_section(report, REPORT_SIGHTS, kind),
+                             .sorry = find_section(report, REPORT_SORRY, kind),
+                             .starts = find_section(report, REPORT_STARTS, kind)};
+}
+
 /* Where one service stands in the sections. */
 struct entry_of {
     struct report *report;
+    const struct sections *in;
     enum service_kind kind;
     const char *name;
 };
 
-static json_t *find_entry(struct entry_of of, const char *section)
+/* Most sections are empty, and jansson would hash the name for each. */
+static json_t *find_entry(struct entry_of of, const json_t *section)
 {
-    return json_object_get(find_section(of.report, section, of.kind), of.name);
+    return json_object_size(section) ? json_object_get(section, of.name) : NULL;
 }
 
 /* Return the faults with any of the marks. `bits` stand in if the service's faults lack names. */
 static struct faults read_faults(struct entry_of of, unsigned marks, json_int_t bits)
 {
-    json_t *value, *named = find_entry(of, REPORT_NAMES);
+    json_t *value, *named = find_entry(of, of.in->names);
     if (!named)
         return (struct faults){.unnamed = (uint64_t)bits};
     const char *name, **names = (const char **)pool_take(&of.report->service_pool,
@@ -104,7 +132,7 @@ static void read_all_faults(struct entry_of of, const json_t *fitness,
                             struct reported_service *service)
 {
     struct pool *pool = &of.report->service_pool;
-    const json_t *start = find_entry(of, REPORT_STARTS);
+    const json_t *start = find_entry(of, of.in->starts);
     json_t *down = json_array_get(fitness, 2);
     service->down = read_servers(of, down, MARK_DOWN);
     service->unready = read_servers(of, json_array_get(fitness, 3), MARK_UNREADY);
@@ -114,7 +142,7 @@ static void read_all_faults(struct entry_of of, const json_t *fitness,
     service->starting =
         read_faults(of, MARK_STARTING, json_integer_value(json_array_get(start, 1)));
     service->faults =
-        read_faults(of, MARK_FAILING, json_integer_value(find_entry(of, REPORT_FAILING)));
+        read_faults(of, MARK_FAILING, json_integer_value(find_entry(of, of.in->failing)));
     if (service->state.readiness == READINESS_NOT)
         service->faults =
             of.kind == SERVICE_INSTANCE && service->down.count && !service->down.beside
@@ -134,27 +162,27 @@ static void read_service(struct entry_of of)
         service->name = memcpy(service + 1, of.name, strlen(of.name) + 1);
         hash_table_add_text(&all->table, &service->link, service->name);
         ARRAY_APPEND(all->list, all->count, all->room, service);
-        const json_t *fitness = find_entry(of, REPORT_FITNESS);
-        const json_t *binding = find_entry(of, REPORT_BINDING);
+        const json_t *fitness = find_entry(of, of.in->fitness);
+        const json_t *binding = find_entry(of, of.in->binding);
         service->state.readiness = read_readiness(json_array_get(fitness, 0));
         service->state.binding = binding ? read_readiness(binding) : service->state.readiness;
         service->state.reason = read_text(json_array_get(fitness, 1));
-        service->order = json_string_value(find_entry(of, REPORT_ORDERS));
-        service->outage = json_string_value(find_entry(of, REPORT_OUTAGES));
-        service->is_sorry = find_entry(of, REPORT_SORRY);
-        service->is_fragile = find_entry(of, REPORT_FRAGILE);
-        service->has_cause = find_entry(of, REPORT_CAUSES);
-        service->cause = json_integer_value(find_entry(of, REPORT_CAUSES));
-        service->has_sight = find_entry(of, REPORT_SIGHTS);
-        service->sight = (unsigned)json_integer_value(find_entry(of, REPORT_SIGHTS));
-        service->losses = read_texts(pool, find_entry(of, REPORT_LOSSES));
-        service->down_real_servers = read_texts(pool, find_entry(of, REPORT_DOWN_REAL_SERVERS));
+        service->order = json_string_value(find_entry(of, of.in->orders));
+        service->outage = json_string_value(find_entry(of, of.in->outages));
+        service->is_sorry = find_entry(of, of.in->sorry);
+        service->is_fragile = find_entry(of, of.in->fragile);
+        service->has_cause = find_entry(of, of.in->causes);
+        service->cause = json_integer_value(find_entry(of, of.in->causes));
+        service->has_sight = find_entry(of, of.in->sights);
+        service->sight = (unsigned)json_integer_value(find_entry(of, of.in->sights));
+        service->losses = read_texts(pool, find_entry(of, of.in->losses));
+        service->down_real_servers = read_texts(pool, find_entry(of, of.in->down_real_servers));
         service->gateways = read_texts(
             pool, json_object_get(json_object_get(of.report->json, REPORT_GATEWAYS), of.name));
         read_all_faults(of, fitness, service);
     }
-    service->state.serves = find_entry(of, REPORT_SERVING);
-    service->note = (unsigned)json_integer_value(find_entry(of, REPORT_NOTES));
+    service->state.serves = find_entry(of, of.in->serving);
+    service->note = (unsigned)json_integer_value(find_entry(of, of.in->notes));
 }
 
 static void forget_services(struct report *report)
@@ -169,15 +197,15 @@ static void forget_services(struct report *report)
 
 static void read_services(struct report *report)
 {
-    static const char *const sections[] = {REPORT_FITNESS, REPORT_SERVING, REPORT_SIGHTS,
-                                           REPORT_NOTES, REPORT_LOSSES};
     forget_services(report);
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
-        report->services[kind].tells_sights = find_section(report, REPORT_SIGHTS, kind);
+        const struct sections in = find_sections(report, kind);
+        json_t *const sections[] = {in.fitness, in.serving, in.sights, in.notes, in.losses};
+        report->services[kind].tells_sights = in.sights;
         for (size_t i = 0; i < COUNT(sections); i++) {
-            json_t *section = find_section(report, sections[i], kind);
+            json_t *section = sections[i];
             for (void *at = json_object_iter(section); at; at = json_object_iter_next(section, at))
-                read_service((struct entry_of){report, kind, json_object_iter_key(at)});
+                read_service((struct entry_of){report, &in, kind, json_object_iter_key(at)});
         }
     }
     report->dead = read_labels(&report->service_pool, json_object_get(report->json, REPORT_DEAD));
@@ -312,9 +340,12 @@ static void read_again(struct report *report, struct report_place place)
 {
     static const char *const of_services[] = {REPORT_SIGHTS, REPORT_CLUSTER, REPORT_LOSSES,
                                               REPORT_DOWN_REAL_SERVERS, NULL};
-    for (enum service_kind kind = 0; place.keys[2] && kind < SERVICE_KINDS; kind++)
-        if (!strcmp(place.keys[1], service_keys[kind]))
-            read_service((struct entry_of){report, kind, place.keys[2]});
+    for (enum service_kind kind = 0; place.keys[2] && kind < SERVICE_KINDS; kind++) {
+        if (strcmp(place.keys[1], service_keys[kind]) != 0)
+            continue;
+        const struct sections in = find_sections(report, kind);
+        read_service((struct entry_of){report, &in, kind, place.keys[2]});
+    }
     if (string_is_listed(place.keys[0], of_services))
         read_services(report);
     else if (!place.keys[2])
