@@ -177,12 +177,12 @@ static void on_assessed(uv_work_t *work, int status)
         uv_mutex_unlock(&services->lock);
         services_drop_gates(services, false);
     }
-    if (assessor->differs || answers || services->unsent)
+    if (assessor->differs || answers || services->unsent) {
         services_changed(services);
-    else if (!assessor->stopped) /* covers also depend on the configuration and the time */
-        conditions_review_covers(services->agent);
-    if (!assessor->stopped) /* the clocks also depend on the members' summaries */
-        outages_review(services);
+    } else if (!assessor->stopped) {
+        conditions_review_covers(services->agent); /* they also follow configuration and time */
+        outages_review(services);                  /* they also follow the members' summaries */
+    }
     services_schedule(services);
     services_release(services);
 }
@@ -201,6 +201,18 @@ static bool refresh_observations(const struct services *services)
     return fresh || uv_hrtime() - question.since > QUESTION_LIMIT_NS;
 }
 
+/*
+ * Return when to look at a new question again, or 0 if an assessment is due before then. No
+ * assessment answers the question until the observations are fresh.
+ */
+static int64_t find_next_look(const struct services_assessor *assessor)
+{
+    const int64_t next = milliseconds_now() + MAX(QUESTION_MS, assessor->cost_ms * BUSY_SHARE);
+    const bool is_due =
+        assessor->review || assessor->settling || next >= assessor->ended + PERIOD_MS;
+    return assessor->questioned && assessor->urgent && !is_due ? next : 0;
+}
+
 static void on_assessment_due(uv_timer_t *timer)
 {
     struct services *services = timer->data;
@@ -211,7 +223,12 @@ static void on_assessment_due(uv_timer_t *timer)
         for (size_t i = 0; i < services->peer_count; i++)
             services->peers[i].answering = services->peers[i].asked;
     }
+    const int64_t next_look = find_next_look(assessor);
     assessor->review = assessor->urgent = false;
+    if (next_look) {
+        start_timer(timer, on_assessment_due, next_look);
+        return;
+    }
     uv_timer_stop(timer); /* a backend may have called readiness_review() */
     assessor->work.data = services;
     assessor->working = !uv_queue_work(timer->loop, &assessor->work, assess, on_assessed);
