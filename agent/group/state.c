@@ -29,10 +29,13 @@ static void add_links(struct lyd_node *row, const struct group *group,
     }
 }
 
-static void add_roles(struct lyd_node *row, const char *leaf_list, json_t *roles)
+static void add_roles(struct lyd_node *row, const char *leaf_list, json_t *roles,
+                      const struct entry_choice *choice)
 {
     const char *name;
     json_t *value;
+    if (!row || !entry_choice_wants(choice, lys_find_path(NULL, row->schema, leaf_list, 0)))
+        return;
     json_object_foreach(roles, name, value)
     {
         state_add(row, leaf_list, name);
@@ -42,7 +45,8 @@ static void add_roles(struct lyd_node *row, const char *leaf_list, json_t *roles
 /*
  * Add the leaves from a member's status summary. A value that is invalid for its leaf is left out.
  */
-static void add_summary(struct lyd_node *row, const struct group_peer *peer)
+static void add_summary(struct lyd_node *row, const struct group_peer *peer,
+                        const struct entry_choice *choice)
 {
     static const char *const leaves[] = {"version", "verdict", "summary", "alarms",
                                          "virtual-servers"};
@@ -59,12 +63,12 @@ static void add_summary(struct lyd_node *row, const struct group_peer *peer)
             state_add(row, leaves[i], json_string_value(value));
     }
     state_add_time(row, "last-heard", peer->heard);
-    add_roles(row, "master-of", group_roles(peer, GROUP_MASTER));
-    add_roles(row, "primary-of", group_roles(peer, GROUP_PRIMARY));
+    add_roles(row, "master-of", group_roles(peer, GROUP_MASTER), choice);
+    add_roles(row, "primary-of", group_roles(peer, GROUP_PRIMARY), choice);
 }
 
 static void add_member(struct lyd_node *status, const struct group *group,
-                       const struct group_peer *peer)
+                       const struct group_peer *peer, const struct entry_choice *choice)
 {
     struct lyd_node *row = state_add_row(status, "member", peer->name, NULL);
     state_add_number(row, "id", peer->id);
@@ -77,7 +81,7 @@ static void add_member(struct lyd_node *status, const struct group *group,
         state_add(row, "reason", peer->sync_reason);
     state_add_time(row, "since", peer->since);
     add_links(row, group, peer);
-    add_summary(row, peer);
+    add_summary(row, peer, choice);
 }
 
 static int by_name(const void *a, const void *b)
@@ -86,7 +90,8 @@ static int by_name(const void *a, const void *b)
                   (*(const struct group_peer *const *)b)->name);
 }
 
-static void add_status(struct lyd_node *top, const struct group *group)
+static void add_status(struct lyd_node *top, const struct group *group,
+                       const struct entry_choice *choice)
 {
     const struct membership *membership = &group->membership;
     struct lyd_node *status = state_add_container(top, "status");
@@ -106,7 +111,7 @@ static void add_status(struct lyd_node *top, const struct group *group)
         peers[i] = &group->peers[i];
     qsort(peers, group->peer_count, sizeof(const struct group_peer *), by_name);
     for (size_t i = 0; i < group->peer_count; i++)
-        add_member(status, group, peers[i]);
+        add_member(status, group, peers[i], choice);
 }
 
 enum outcome group_operational(struct backend *backend, const struct state_request *request,
@@ -117,7 +122,7 @@ enum outcome group_operational(struct backend *backend, const struct state_reque
         if (request->entries[i]->unit->list)
             continue;
         uv_mutex_lock(&group->lock);
-        add_status(request->nodes[i], group);
+        add_status(request->nodes[i], group, &request->choices[request->entries[i]->unit->rank]);
         uv_mutex_unlock(&group->lock);
     }
     return DONE;

@@ -159,7 +159,13 @@ static void add_service(void *arg, enum service_kind kind, const char *name)
     }
 }
 
-static void add_status(struct listing *listing)
+static bool is_wanted(const struct entry_choice *choice, const struct lyd_node *status,
+                      const char *child)
+{
+    return entry_choice_wants(choice, lys_find_path(NULL, status->schema, child, 0));
+}
+
+static void add_status(struct listing *listing, const struct entry_choice *choice)
 {
     const struct reports *reports = listing->reports;
     add_duty(listing->status, reports->members->report);
@@ -169,6 +175,9 @@ static void add_status(struct listing *listing)
         add_duty(
             (struct lyd_node *)lookup_child(listing->status, "member", reports->members[i].name),
             reports->members[i].report);
+    if (!is_wanted(choice, listing->status, "service") &&
+        !is_wanted(choice, listing->status, "services-omitted"))
+        return;
     for (enum service_kind kind = 0; kind < SERVICE_KINDS; kind++) {
         listing->listed = 0;
         listing->troubled = true;
@@ -203,7 +212,7 @@ enum outcome services_operational(struct backend *backend, const struct state_re
         if (!listing.status)
             continue;
         uv_mutex_lock(&services->lock);
-        add_status(&listing);
+        add_status(&listing, &request->choices[request->entries[i]->unit->rank]);
         uv_mutex_unlock(&services->lock);
         add_last_duties(&listing, backend->agent->group);
     }

@@ -446,6 +446,7 @@ static void want_by_top(struct filter *filter, const struct unit *unit,
         wanted->within = within;
         wanted->named = true;
         want_all(wanted);
+        want_parts(wanted, top, unit->top);
     }
     LY_LIST_FOR(top->child, item)
     {
