@@ -37,6 +37,10 @@ void group_show_line(const struct lyd_node *data);
  */
 const struct lyd_node *group_read(struct session *session, struct lyd_node **data);
 
+/** Like group_read(), with `part` as the subtree filter within the container device-group. */
+const struct lyd_node *group_read_part(struct session *session, const char *part,
+                                       struct lyd_node **data);
+
 /**
  * Wait some seconds until all members are present, have answered, and use the same group key.
  * @param only_key If a member is away when the wait begins, return false at once instead of waiting

@@ -29,6 +29,10 @@
 /* The limit of the input "wait". */
 #define WAIT_MAX_SECONDS 3600
 
+/* The status without its services. node-name keeps it from being empty. */
+#define DUTY_FILTER                                                                                \
+    "<status><node-name/><duty/><maintenance/><member><name/><local/></member></status>"
+
 /* A request from the command line. All pointers are borrowed. */
 struct duty_request {
     enum { DUTY_HAND_OVER, DUTY_MAINTAIN, DUTY_TAKE_BACK } verb;
@@ -105,13 +109,13 @@ static enum status take_back(struct move_wait *wait, const struct duty_request *
     struct session *session = wait->session;
     AUTO_TREE struct lyd_node *before = NULL, *between = NULL, *after = NULL;
     bool found = false;
-    const struct lyd_node *status = group_read(session, &before);
+    const struct lyd_node *status = group_read_part(session, DUTY_FILTER, &before);
     if (!status)
         return STATUS_UNKNOWN;
     const bool off_duty = data_find(status, "maintenance/since");
     send_request(wait, request, request->seconds);
     if (wait->error.outcome == FAILED || (wait->error.outcome == REFUSED && !wait->error.app_tag) ||
-        !data_is(group_read(session, &between), "duty", "in-service"))
+        !data_is(group_read_part(session, DUTY_FILTER, &between), "duty", "in-service"))
         return move_wait_report_return(wait);
     enum status result =
         fail_over_end(session, &(struct fail_over){.force = request->force}, &found);
@@ -181,7 +185,7 @@ static enum status run(struct session *session, int argc, char **argv, struct du
     enum status result = read_request(argc, argv, &request);
     if (result != STATUS_WELL)
         return result;
-    const struct lyd_node *status = group_read(session, &data);
+    const struct lyd_node *status = group_read_part(session, DUTY_FILTER, &data);
     DATA_FOR(status, "member", each)
         if (!request.member && data_is(each, "local", "true"))
             request.member = data_text(each, "name");

@@ -12,10 +12,13 @@
 #define WHOLE_MS 30000
 #define PAUSE_US 20000
 
-const struct lyd_node *group_read(struct session *session, struct lyd_node **data)
+const struct lyd_node *group_read_part(struct session *session, const char *part,
+                                       struct lyd_node **data)
 {
     struct error err = {0};
-    if (session_get(session, "<device-group xmlns=\"" GROUP_NAMESPACE "\"/>", data, &err) != DONE) {
+    AUTO_FREE char *filter =
+        xformat("<device-group xmlns=\"" GROUP_NAMESPACE "\">%s</device-group>", part);
+    if (session_get(session, filter, data, &err) != DONE) {
         command_failed(&err);
         return NULL;
     }
@@ -24,6 +27,11 @@ const struct lyd_node *group_read(struct session *session, struct lyd_node **dat
         terminal_error("%s has no device groups, or the user may not read them",
                        session_peer(session));
     return status;
+}
+
+const struct lyd_node *group_read(struct session *session, struct lyd_node **data)
+{
+    return group_read_part(session, "", data);
 }
 
 static bool has_member(const struct lyd_node *status, const char *state)

@@ -26,16 +26,16 @@
 
 /*
  * Read all VRRP instances, and return their container, which the caller frees.
+ * @param leaves What to read beside the names, as a subtree filter.
  * @param[out] read False if reading has failed. An error has then been printed.
  */
-static struct lyd_node *read_instances(struct session *session, bool *read)
+static struct lyd_node *read_instances(struct session *session, const char *leaves, bool *read)
 {
     struct error err = {0};
     struct lyd_node *data = NULL;
-    *read = session_get(session,
-                        "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><state/>"
-                        "<order/></instance></vrrp>",
-                        &data, &err) == DONE;
+    AUTO_FREE char *filter = xformat(
+        "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/>%s</instance></vrrp>", leaves);
+    *read = session_get(session, filter, &data, &err) == DONE;
     if (!*read)
         command_failed(&err);
     return data;
@@ -76,7 +76,8 @@ void fail_over_print(struct session *session, const char *name)
 {
     const char *member = session_member(session);
     bool read;
-    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
+    AUTO_TREE struct lyd_node *data =
+        read_instances(session, "<order><kind/><successor/></order>", &read);
     DATA_FOR(data, "instance", instance) {
         const char *successor = data_text(instance, "order/successor");
         const char *addresses = *successor ? "them" : "its addresses";
@@ -183,7 +184,7 @@ static enum status hand_over_singly(struct session *session, struct batch batch,
 static enum status fail_over_begin(struct session *session, const struct fail_over *request)
 {
     bool read, is_unknown = false;
-    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
+    AUTO_TREE struct lyd_node *data = read_instances(session, "", &read);
     struct batch batch = {0};
     DATA_FOR(data, "instance", instance)
         if (!request->name || data_is(instance, "name", request->name))
@@ -213,7 +214,7 @@ enum status operate_fail_over(struct session *session, int argc, char **argv)
 void fail_over_mention(struct session *session, const char *command, const char *word)
 {
     bool read;
-    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
+    AUTO_TREE struct lyd_node *data = read_instances(session, "", &read);
     DATA_FOR(data, "instance", instance)
         if (data_is(instance, "name", word))
             terminal_error("for a VRRP instance, use 'noria %s %s'",
@@ -283,7 +284,7 @@ enum status fail_over_end(struct session *session, const struct fail_over *reque
     if (name && !(name = look_entry_name(session, NC_DATASTORE_RUNNING, "instance", name, &room)))
         return STATUS_UNKNOWN;
     bool read;
-    AUTO_TREE struct lyd_node *data = read_instances(session, &read);
+    AUTO_TREE struct lyd_node *data = read_instances(session, "<state/><order/>", &read);
     const struct lyd_node *named = NULL;
     struct batch batch = {0};
     DATA_FOR(data, "instance", instance) {
