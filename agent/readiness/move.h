@@ -50,6 +50,8 @@ struct move_engine {
     bool (*holds_data)(void *arg, const char *name);
     /** Whether an instance has left the election, so that another node serves its volume. */
     bool (*gives_way)(void *arg, const char *name);
+    /** Whether an instance tracks a script or a process. */
+    bool (*tracks_program)(void *arg, const char *name);
     /** Whether an instance without its order would displace the present master. */
     bool (*preempts)(void *arg, const char *name);
     /** Whether an instance or another of its sync group is among the keys of `instances`. */

@@ -45,17 +45,13 @@ static void ask_engine(const struct services *services, struct moved_service *se
         .start_ms = engine->start_ms ? engine->start_ms(engine->arg, name) : 0,
         .election_ms = engine->election_ms ? engine->election_ms(engine->arg, name) : RECOVERY_MS,
         .is_recalled = move_wants_back(services->moves.record, service->kind, name),
+        .tracks_program = engine->tracks_program && engine->tracks_program(engine->arg, name),
         .gives_way = engine->gives_way && engine->gives_way(engine->arg, name),
         .fails_alone = engine->would_fail && engine->would_fail(engine->arg, name, false),
         .fails_beside_master = engine->would_fail && engine->would_fail(engine->arg, name, true)};
     if (service->kind == SERVICE_VOLUME)
         facts->service_count =
             lookup_count(lookup_node(agent->schema, agent->running, RESOURCES, name), "service");
-    if (service->kind == SERVICE_INSTANCE) {
-        const struct lyd_node *node = lookup_node(agent->schema, agent->running, INSTANCES, name);
-        facts->tracks_program =
-            child_node(node, "track-script") || child_node(node, "track-process");
-    }
     if (moved_is_ordered_away(services->own, service) != returns)
         facts->way = move_ask_way(services, service, returns, pool);
     if (!returns && engine->drains && engine->drains(engine->arg, name, &traffic))

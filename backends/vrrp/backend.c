@@ -105,6 +105,7 @@ static void vrrp_free(struct vrrp *vrrp)
 {
     snapshot_unref(vrrp->running);
     vrrp_memo_clear(&vrrp->memo);
+    vrrp_dump_clear(&vrrp->dump);
     uv_mutex_destroy(&vrrp->states.lock);
     free(vrrp->states.items);
     free(vrrp->states.objects);

@@ -18,6 +18,7 @@
 #include "backends/vrrp/moves.h"
 #include "backends/vrrp/own.h"
 #include "backends/vrrp/static_routes.h"
+#include "backends/vrrp/tracked.h"
 #include "backends/vrrp/vrrp.h"
 #include "base/file.h"
 
@@ -71,6 +72,10 @@ static struct vrrp_settings read_settings(const struct lyd_node *node)
     return (struct vrrp_settings){.priority = (int)leaf_number(node, "priority"),
                                   .preempts = leaf_flag(node, "preempt/enabled"),
                                   .tracks_readiness = leaf_flag(node, "track-readiness"),
+                                  .has_header = leaf_is(node, "authentication/type", "header"),
+                                  .tracks = vrrp_tracks_any(node),
+                                  .tracks_program = child_node(node, "track-script") ||
+                                                    child_node(node, "track-process"),
                                   .preempt_ms = vrrp_microseconds(node, "preempt/hold-time") / 1000,
                                   .interval_ms = vrrp_interval_ms(node),
                                   .down_ms = vrrp_down_ms(node)};
@@ -79,13 +84,17 @@ static struct vrrp_settings read_settings(const struct lyd_node *node)
 /* Give each item its entry of vrrp->running. */
 static void note_nodes(struct vrrp *vrrp)
 {
+    const struct lyd_node *top = lookup_container(vrrp->backend->schema, vrrp->running, VRRP_TOP);
+    const bool has_fifo = leaf_value(top, "notify-fifo") || child_node(top, "further-fifo");
+    vrrp->has_unicast = false;
     for (size_t i = vrrp->states.count; i-- > 0;) { /* backwards: each group before its members */
         struct vrrp_item *item = &vrrp->states.items[i];
         item->node = lookup_node(vrrp->backend->schema, vrrp->running,
                                  item->group ? VRRP_GROUP : VRRP_INSTANCE, item->name);
         item->settings = read_settings(item->node);
-        item->notifies =
-            leaf_value(item->node, "notify-master") || leaf_value(item->node, "notify-any");
+        vrrp->has_unicast |= child_node(item->node, "unicast-peer") != NULL;
+        item->notifies = has_fifo || leaf_value(item->node, "notify-master") ||
+                         leaf_value(item->node, "notify-any");
         item[item->to_group].notifies |= item->notifies;
     }
     vrrp_listener_forget(vrrp);
@@ -122,6 +131,7 @@ void vrrp_note_configured(struct vrrp *vrrp)
         vrrp_tell_gone(vrrp, item);
     }
     vrrp_states_tidy(&vrrp->states);
+    vrrp->sights_told = false;
     vrrp_listener_forget(vrrp);
     vrrp_listener_wake(vrrp);
     vrrp_heartbeat_wake(vrrp);
@@ -142,6 +152,7 @@ static void note_enabled(struct vrrp *vrrp, const struct lyd_node *instance)
     item->disabled = !leaf_flag(instance, "enabled");
     item->due = true;
     uv_mutex_unlock(&vrrp->states.lock);
+    vrrp->sights_told = false;
     if (item->disabled && vrrp_states_reset(&vrrp->states, item, &before))
         vrrp_tell(vrrp, item, before);
     if (item->disabled)

@@ -175,9 +175,9 @@ bool vrrp_leftovers_serve(const struct vrrp *vrrp)
 
 /* Planned moves. */
 
-static uint64_t find_move_limit_ms(const struct lyd_node *instance)
+static uint64_t find_move_limit_ms(const struct vrrp_item *item)
 {
-    return MIN(vrrp_interval_ms(instance) + MOVE_MARGIN_MS, SERVING_MAX_MS);
+    return MIN(item->settings.interval_ms + MOVE_MARGIN_MS, SERVING_MAX_MS);
 }
 
 /*
@@ -227,7 +227,7 @@ static void add_copies(struct vrrp *vrrp, struct vrrp_item *item)
     snprintf(copy.instance, sizeof(copy.instance), "%s", item->name);
     EACH_VRRP_ADDRESS(node, address)
         if (ip_parse(leaf_value(address, "address"), &copy.address) &&
-            change_copy(kept, &copy, find_move_limit_ms(node) / 1000 + 1))
+            change_copy(kept, &copy, find_move_limit_ms(item) / 1000 + 1))
             ARRAY_APPEND(kept->copies, kept->count, kept->room, copy);
     uv_update_time(vrrp->backend->loop);
     item->kept_since = uv_now(vrrp->backend->loop);
@@ -248,9 +248,8 @@ void vrrp_leftovers_keep(struct vrrp *vrrp, struct vrrp_item *instance)
 
 static bool is_move_over(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
-    const struct lyd_node *node = item->node;
     return item->heard_at > item->kept_since ||
-           uv_now(vrrp->backend->loop) - item->kept_since >= find_move_limit_ms(node);
+           uv_now(vrrp->backend->loop) - item->kept_since >= find_move_limit_ms(item);
 }
 
 /* Remove the copies whose instance has moved, or has left the configuration. */

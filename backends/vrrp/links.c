@@ -72,15 +72,14 @@ static void add_hardware(const struct ifaddrs *links, struct lyd_node *node)
     state_add(node, "phys-address", text);
 }
 
-static void add_source(const struct node_addresses *links, struct lyd_node *node,
-                       struct ip_address last)
+const char *vrrp_links_find_source(const struct node_addresses *links,
+                                   const struct lyd_node *instance, struct ip_address last,
+                                   char text[INET6_ADDRSTRLEN])
 {
     const struct vrrp_source_facts facts = {links, .last = last, .keeps_last = true};
-    const struct ifaddrs *entry = vrrp_source_find(node, &facts).entry;
-    char text[INET6_ADDRSTRLEN];
-    state_add(node, "primary-address",
-              entry ? ip_text(ip_of_socket(entry->ifa_addr), text)
-                    : leaf_value(node, "source-address"));
+    const struct ifaddrs *entry = vrrp_source_find(instance, &facts).entry;
+    return entry ? ip_text(ip_of_socket(entry->ifa_addr), text)
+                 : leaf_value(instance, "source-address");
 }
 
 static bool has_index(const struct lyd_node *node)
@@ -142,6 +141,7 @@ void vrrp_links_add(struct node_addresses *addresses, struct lyd_node *node,
         add_index(addresses->list, node, leaf_value(node, "interface"));
     if (wants_hardware)
         add_hardware(addresses->list, node);
+    char text[INET6_ADDRSTRLEN];
     if (wants_source)
-        add_source(addresses, node, source);
+        state_add(node, "primary-address", vrrp_links_find_source(addresses, node, source, text));
 }

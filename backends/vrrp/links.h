@@ -31,4 +31,12 @@ const struct ifaddrs *vrrp_links_find(const struct ifaddrs *links, const char *n
 /** Like vrrp_links_find(), but return the entry's index and hardware address, or NULL. */
 const struct sockaddr_ll *vrrp_links_find_hardware(const struct ifaddrs *links, const char *name);
 
+/**
+ * Return the address that an instance sends from, or NULL. The result may be stored in `text`.
+ * @param last The instance's last source, which it keeps while the node has that address.
+ */
+const char *vrrp_links_find_source(const struct node_addresses *links,
+                                   const struct lyd_node *instance, struct ip_address last,
+                                   char text[INET6_ADDRSTRLEN]);
+
 #endif

@@ -4,6 +4,7 @@
  * The FIFO says that it is master, but not why. What has been counted since it was backup does: so
  * an account is asked for at both changes.
  */
+#include <netpacket/packet.h>
 #include <stdio.h>
 
 #include "agent/core/agent.h"
@@ -15,21 +16,23 @@
 
 /* A notice with what others know the instance by; NULL: it is not configured any more. */
 static struct lyd_node *begin_notice(struct vrrp *vrrp, const char *name,
-                                     const struct vrrp_item *item, struct node_addresses *links,
-                                     struct lyd_node **copy)
+                                     const struct vrrp_item *item, struct node_addresses *links)
 {
     static const char *const leaves[] = {"version", "address-family", "virtual-router-id",
-                                         "interface", "if-index"};
-    struct agent *agent = vrrp->backend->agent;
+                                         "interface"};
     const struct lyd_node *node = item->node;
-    if (!agent->events || !node || lyd_dup_single(node, NULL, LYD_DUP_RECURSIVE, copy))
+    struct lyd_node *notice = node ? notice_new(vrrp->backend->agent, "noria-vrrp", name) : NULL;
+    if (!notice)
         return NULL;
-    vrrp_links_add(links, *copy, item->source, &(struct entry_choice){0});
-    struct lyd_node *notice = notice_new(agent, "noria-vrrp", name);
     notice_add(notice, "instance", item->name);
     for (size_t i = 0; i < COUNT(leaves); i++)
-        notice_add(notice, leaves[i], leaf_value(*copy, leaves[i]));
-    if (leaf_is(*copy, "mail", "none"))
+        notice_add(notice, leaves[i], leaf_value(node, leaves[i]));
+    node_addresses_read(links);
+    const struct sockaddr_ll *link =
+        vrrp_links_find_hardware(links->list, leaf_value(node, "interface"));
+    if (link)
+        notice_add_number(notice, "if-index", (uint64_t)link->sll_ifindex);
+    if (leaf_is(node, "mail", "none"))
         notice_add_flag(notice, "mail", false);
     return notice;
 }
@@ -37,22 +40,22 @@ static struct lyd_node *begin_notice(struct vrrp *vrrp, const char *name,
 static void tell_master(struct vrrp *vrrp, const struct vrrp_item *item,
                         struct node_addresses *links)
 {
-    struct lyd_node *copy = NULL;
-    struct lyd_node *notice = begin_notice(vrrp, "vrrp-new-master", item, links, &copy);
-    notice_add(notice, "master-address", leaf_value(copy, "primary-address"));
+    char text[INET6_ADDRSTRLEN];
+    struct lyd_node *notice = begin_notice(vrrp, "vrrp-new-master", item, links);
+    if (!notice)
+        return;
+    notice_add(notice, "master-address",
+               vrrp_links_find_source(links, item->node, item->source, text));
     notice_add(notice, "new-master-reason", vrrp_reason_name(item->reason));
     event_emit(vrrp->backend->agent, notice);
-    lyd_free_tree(copy);
 }
 
 static void tell_error(struct vrrp *vrrp, const struct vrrp_item *item,
                        struct node_addresses *links, const char *reason)
 {
-    struct lyd_node *copy = NULL;
-    struct lyd_node *notice = begin_notice(vrrp, "vrrp-protocol-error", item, links, &copy);
+    struct lyd_node *notice = begin_notice(vrrp, "vrrp-protocol-error", item, links);
     notice_add(notice, "reason", reason);
     event_emit(vrrp->backend->agent, notice);
-    lyd_free_tree(copy);
 }
 
 void vrrp_masters_changed(struct vrrp *vrrp, struct vrrp_item *item)

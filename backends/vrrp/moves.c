@@ -32,9 +32,9 @@ int64_t vrrp_down_ms(const struct lyd_node *node)
 }
 
 /* listener.c reads no packets with an authentication header. */
-static bool can_hear(const struct vrrp *vrrp, const struct lyd_node *node)
+static bool can_hear(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
-    return !leaf_is(node, "authentication/type", "header") && !vrrp_listener_has_failed(vrrp);
+    return !item->settings.has_header && !vrrp_listener_has_failed(vrrp);
 }
 
 static unsigned count_masters(const struct vrrp *vrrp, const struct vrrp_item *item)
@@ -54,8 +54,7 @@ static bool has_carrier(const struct vrrp *vrrp, const struct lyd_node *node)
 bool vrrp_hears_no_master(struct vrrp *vrrp, const char *name)
 {
     const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
-    const struct lyd_node *node = item ? item->node : NULL;
-    return node && item->state == VRRP_FAULT && can_hear(vrrp, node) &&
+    return item && item->node && item->state == VRRP_FAULT && can_hear(vrrp, item) &&
            milliseconds_now() - MAX(item->proven_at, (int64_t)vrrp->started) >
                item->settings.down_ms;
 }
@@ -64,12 +63,11 @@ bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item)
 {
     if (item->state != VRRP_BACKUP && !item->hold.isolation.active)
         return false;
-    const struct lyd_node *node = item->node;
     const int64_t heard_since = milliseconds_now() - item->settings.down_ms;
     /* For an older backup, keepalived's own counter decides (vrrp_is_stuck()). */
     const bool is_new = item->state == VRRP_BACKUP && item->changed_at > heard_since;
     return (is_new || (item->state == VRRP_MASTER && item->hold.isolation.active)) &&
-           item->proven_at <= MAX(heard_since, 0) && can_hear(vrrp, node) &&
+           item->proven_at <= MAX(heard_since, 0) && can_hear(vrrp, item) &&
            count_masters(vrrp, item);
 }
 
@@ -86,7 +84,7 @@ static struct answer watch_successor(struct vrrp *vrrp, struct vrrp_item *item,
     const bool is_unplugged = !has_carrier(vrrp, node);
     if (is_unplugged)
         item->link_lost_at = now;
-    if (!can_hear(vrrp, node) && count_masters(vrrp, item))
+    if (!can_hear(vrrp, item) && count_masters(vrrp, item))
         item->proven_at = item->whole_at = now;
     if (item->link_lost_at > MAX(item->whole_at, now - SLOW_PORT_MS)) {
         text_printf(what, "%s has lost its link, so no master of %s can be heard",
@@ -152,12 +150,15 @@ struct answer vrrp_watch_move(void *arg, const struct move_query *query, struct 
 int64_t vrrp_start_ms(void *arg, const char *name)
 {
     struct vrrp *vrrp = arg;
-    const struct agent *agent = vrrp->backend->agent;
     const struct vrrp_item *instance = vrrp_states_find(&vrrp->states, false, name, false);
-    const struct lyd_node *top = lookup_container(agent->schema, vrrp->running, VRRP_TOP);
-    bool starts = leaf_value(top, "notify-fifo") || child_node(top, "further-fifo");
-    starts |= instance && instance[instance->to_group].notifies;
-    return starts ? NOTIFY_START_MS : 0;
+    return instance && instance[instance->to_group].notifies ? NOTIFY_START_MS : 0;
+}
+
+bool vrrp_tracks_program(void *arg, const char *name)
+{
+    struct vrrp *vrrp = arg;
+    const struct vrrp_item *item = vrrp_states_find(&vrrp->states, false, name, false);
+    return item && item->settings.tracks_program;
 }
 
 int64_t vrrp_election_ms(void *arg, const char *name)

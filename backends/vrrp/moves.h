@@ -32,4 +32,7 @@ bool vrrp_is_cut_off(const struct vrrp *vrrp, const struct vrrp_item *item);
 /** Whether a volume follows an instance, or another of its sync group. The instance may be NULL. */
 bool vrrp_leads_volume(struct vrrp *vrrp, const struct vrrp_item *instance);
 
+/** Whether an instance tracks a script or a process. */
+bool vrrp_tracks_program(void *arg, const char *name);
+
 #endif

@@ -121,7 +121,8 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
         observe_group(item, &seen);
     if (!item->group) {
         const struct ifaddrs *links = seen.links ? seen.links->list : NULL;
-        vrrp_tracked_add(vrrp, links, seen.node, &seen.tracked);
+        if (item->settings.tracks)
+            vrrp_tracked_add(vrrp, links, seen.node, &seen.tracked);
         vrrp_tracked_add(vrrp, links, vrrp_sync_group_node(item), &seen.tracked);
         item->has_tracked_failure = *seen.tracked.failures.text;
         item->has_tracked_fault = seen.tracked.fault_count;
@@ -135,13 +136,27 @@ static void publish_item(struct vrrp *vrrp, struct vrrp_item *item, struct vrrp_
         group_set_standby(vrrp->backend->agent->group, item->name,
                           item->state == VRRP_BACKUP && !vrrp_is_stuck(item) ? item->master
                                                                              : successor);
-    item->sight = find_sight(&seen, now);
+    const unsigned sight = find_sight(&seen, now);
+    vrrp->sights_told &= item->sight == sight;
+    item->sight = sight;
     item->due = false;
     item->unsettled =
         seen.node && (publish(vrrp, vrrp_item_path(item).text, &seen,
                               &(struct judgement){.table = &vrrp_conditions}) ||
                       *item->rival || seen.rivals_unknown || succeeded || vrrp_is_stuck(item) ||
                       (item->state == VRRP_FAULT && !item->link_failed));
+}
+
+static void tell_sights(struct vrrp *vrrp)
+{
+    json_t *sights = json_object();
+    for (size_t i = 0; i < vrrp->states.count; i++) {
+        const struct vrrp_item *item = &vrrp->states.items[i];
+        if (!item->group && !item->disabled)
+            json_object_set_new(sights, item->name, json_integer(item->sight));
+    }
+    vrrp->sights_told = true;
+    readiness_set_sights(vrrp->backend->agent, SERVICE_INSTANCE, sights);
 }
 
 static void on_again(uv_timer_t *timer)
@@ -174,16 +189,14 @@ void vrrp_observe(struct vrrp *vrrp)
         .topic = VRRP_TOPIC_ENGINE,
         .fresh_until = seen.engine == VRRP_ENGINE_RUNNING ? vrrp->answered + FRESH_MS : 0};
     bool unsettled = publish(vrrp, VRRP_TOP, &seen, &engine) || vrrp->awaited;
-    json_t *sights = json_object();
     for (size_t i = 0; i < vrrp->states.count; i++) {
         struct vrrp_item *item = &vrrp->states.items[i];
         if (item->due)
             publish_item(vrrp, item, seen);
         unsettled = unsettled || item->unsettled;
-        if (!item->group && !item->disabled)
-            json_object_set_new(sights, item->name, json_integer(item->sight));
     }
-    readiness_set_sights(vrrp->backend->agent, SERVICE_INSTANCE, sights);
+    if (!vrrp->sights_told)
+        tell_sights(vrrp);
     if (unsettled && !uv_is_active((uv_handle_t *)&vrrp->again))
         uv_timer_start(&vrrp->again, on_again, AGAIN_MS, 0);
 }

@@ -286,6 +286,7 @@ void vrrp_orders_open(struct vrrp *vrrp)
                                           .gives_way = gives_way,
                                           .preempts = preempts,
                                           .moves_with = moves_with,
+                                          .tracks_program = vrrp_tracks_program,
                                           .would_fail = vrrp_would_fail});
 }
 

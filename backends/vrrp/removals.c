@@ -78,13 +78,21 @@ static void note_deleted(struct vrrp *vrrp, struct nlmsghdr *message)
         vrrp->interface_deleted |= leaf_is(entry->node, "interface", nla_get_string(name));
 }
 
+/* Such an address makes no subnet. So keepalived's file depends on it only as a unicast source. */
+static bool is_about_host_address(const struct nlmsghdr *message)
+{
+    const struct ifaddrmsg *about = NLMSG_DATA(message);
+    return (message->nlmsg_type == RTM_NEWADDR || message->nlmsg_type == RTM_DELADDR) &&
+           about->ifa_prefixlen == (about->ifa_family == AF_INET ? 32 : 128);
+}
+
 static void take(struct vrrp *vrrp, struct nlmsghdr *message)
 {
     const struct ifaddrmsg *about = NLMSG_DATA(message);
     const void *found = NULL;
     char text[INET6_ADDRSTRLEN];
     ssize_t left = IFA_PAYLOAD(message);
-    vrrp->interfaces_changed = true;
+    vrrp->interfaces_changed |= vrrp->has_unicast || !is_about_host_address(message);
     if (message->nlmsg_type == RTM_DELLINK)
         note_deleted(vrrp, message);
     if (message->nlmsg_type != RTM_DELADDR || !is_foreign(message->nlmsg_pid))

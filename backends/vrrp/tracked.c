@@ -98,6 +98,14 @@ static void append(struct vrrp_failures *names, const char *separator,
              *defect ? " (which " : "", defect, *defect ? ")" : "");
 }
 
+bool vrrp_tracks_any(const struct lyd_node *node)
+{
+    for (size_t i = 0; i < COUNT(lists); i++)
+        if (child_node(node, lists[i].name))
+            return true;
+    return false;
+}
+
 void vrrp_tracked_add(const struct vrrp *vrrp, const struct ifaddrs *links,
                       const struct lyd_node *node, struct vrrp_tracked *tracked)
 {

@@ -43,4 +43,7 @@ void vrrp_tracked_add(const struct vrrp *vrrp, const struct ifaddrs *links,
 void vrrp_tracked_add_names(const struct lyd_node *node, bool weightless,
                             struct vrrp_failures *names);
 
+/** Whether an instance or a sync group tracks any object. */
+bool vrrp_tracks_any(const struct lyd_node *node);
+
 #endif

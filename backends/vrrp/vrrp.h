@@ -81,6 +81,7 @@ struct vrrp {
     uv_timer_t pause;            /**< Runs in place of `listen` while the FIFO's lines gather. */
     struct notify_fifos *copies; /**< The FIFOs that get copies of keepalived's lines. Owned. */
     uv_fs_event_t watch;         /**< Watches the folder for a new state dump. */
+    struct vrrp_dump dump;       /**< The last state dump. */
     /** Requests a state dump periodically, even if no client reads the state. */
     uv_timer_t account_due;
     unsigned unanswered; /**< The number of consecutive unanswered requests for a state dump. */
@@ -90,6 +91,7 @@ struct vrrp {
     bool stale_dump;     /**< The dump that is being read needs another to confirm it. */
     bool no_instances;   /**< No instance is enabled, so keepalived answers only by its record. */
     bool failed;         /**< keepalived has exited unexpectedly, or could not be started. */
+    bool sights_told;    /**< The node's report has the current instances and their sights. */
     uint64_t started;    /**< When the backend started, on the loop's clock. */
     uv_timer_t again;    /**< Repeats the evaluation of conditions that may end without an event. */
     uv_timer_t listener; /**< Polls the `advertisements` sockets (listener.c). */
@@ -110,8 +112,9 @@ struct vrrp {
     struct orders *orders; /**< The operators' orders on instances, such as a fail-over. */
     int removals; /**< The netlink socket that reports removed addresses (removals.c), or -1. */
     bool interfaces_changed; /**< keepalived's file may be out of date (interfaces.c). */
-    bool interface_deleted;  /**< An instance's interface was deleted, and may be back already. */
-    bool rewritten;          /**< keepalived has reloaded for an interface, or at the start. */
+    bool has_unicast;       /**< An instance has unicast peers, so any address may be its source. */
+    bool interface_deleted; /**< An instance's interface was deleted, and may be back already. */
+    bool rewritten;         /**< keepalived has reloaded for an interface, or at the start. */
     int alive; /**< The file that stays locked while the agent is alive (own.h), or -1. */
     struct guard *guard;
     /**
@@ -370,7 +373,8 @@ void vrrp_removals_open(struct vrrp *vrrp);
 
 /**
  * Read the pending reports of addresses that other programs have removed, and set `removed` and
- * `removed_at` of the affected instances. Any report sets `interfaces_changed`.
+ * `removed_at` of the affected instances. A report that may change keepalived's file sets
+ * `interfaces_changed`.
  */
 void vrrp_removals_take(struct vrrp *vrrp);
 

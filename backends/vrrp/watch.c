@@ -212,7 +212,7 @@ static void on_file(uv_fs_event_t *watch, const char *name, int events, int stat
     vrrp_fifo_read(vrrp); /* Lines from before the dump must not undo it later. */
     vrrp->stale_dump = false;
     CLEANUP(node_addresses_clear) struct node_addresses links = {0};
-    if (data && vrrp_dump_read(data, size, take, &(struct reading){vrrp, &links})) {
+    if (data && vrrp_dump_read(&vrrp->dump, data, size, take, &(struct reading){vrrp, &links})) {
         remove_own(vrrp, VRRP_DUMP);
         take_groups(vrrp);
         take_record(vrrp);

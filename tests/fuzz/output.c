@@ -56,7 +56,11 @@ static void take_dumped(const struct vrrp_dumped *dumped, void *arg)
 
 static void read_dump(char *text, size_t size)
 {
-    vrrp_dump_read(text, size, take_dumped, NULL);
+    CLEANUP(vrrp_dump_clear) struct vrrp_dump parsed = {0};
+    for (int round = 0; round < 2; round++) { /* The second round finds known text. */
+        AUTO_FREE char *copy = memcpy(xcalloc(size + 1, 1), text, size);
+        vrrp_dump_read(&parsed, copy, size, take_dumped, NULL);
+    }
 }
 
 static void take_recorded(enum vrrp_kind kind, const char *name, const char *field,

@@ -369,15 +369,23 @@ static void note(const struct vrrp_dumped *dumped, void *arg)
     last->name = NULL;
 }
 
+static bool read_dump(struct vrrp_dump *parsed, const char *text, size_t length,
+                      struct vrrp_dumped *last)
+{
+    AUTO_FREE char *copy = strndup(text, length);
+    return vrrp_dump_read(parsed, copy, length, note, last);
+}
+
 static void an_account_is_read_when_it_is_whole(void **state)
 {
     static const char text[] =
         "[{\"data\":{\"iname\":\"a\",\"effective_priority\":80,\"state\":2},"
         "\"stats\":{\"advert_sent\":15,\"become_master\":1,\"auth_failure\":2}}]";
+    CLEANUP(vrrp_dump_clear) struct vrrp_dump parsed = {0};
     struct vrrp_dumped last = {0};
     for (size_t length = 0; length < sizeof(text) - 1; length++)
-        assert_false(vrrp_dump_read(text, length, note, &last));
-    assert_true(vrrp_dump_read(text, sizeof(text) - 1, note, &last));
+        assert_false(read_dump(&parsed, text, length, &last));
+    assert_true(read_dump(&parsed, text, sizeof(text) - 1, &last));
     assert_int_equal(last.state, VRRP_MASTER);
     assert_int_equal(last.priority, 80);
     assert_int_equal(last.counters.advertisements_sent, 15);
@@ -391,25 +399,46 @@ static void a_text_in_an_account_is_no_key_and_no_end(void **state)
         "[{\"data\":{\"iname\":\"state\",\"auth_data\":\"\\\"state\\\":3}}]\xc3\\\\\","
         "\"vips\":[\"a\"],\"wantstate\":1,\"state\":2,\"master_adver_int\":0.25,"
         "\"vipset\":true}},{\"data\":{\"state\":1}}]";
+    CLEANUP(vrrp_dump_clear) struct vrrp_dump parsed = {0};
     struct vrrp_dumped last = {0};
     for (size_t length = 0; length < sizeof(text) - 1; length++)
-        assert_false(vrrp_dump_read(text, length, note, &last));
-    assert_true(vrrp_dump_read(text, sizeof(text) - 1, note, &last));
+        assert_false(read_dump(&parsed, text, length, &last));
+    assert_true(read_dump(&parsed, text, sizeof(text) - 1, &last));
     assert_int_equal(last.state, VRRP_MASTER);
     assert_int_equal(last.wanted, VRRP_BACKUP);
     assert_int_equal(last.master_interval_ms, 250);
     assert_true(last.placed);
 }
 
+static void each_part_of_an_instance_may_change_alone(void **state)
+{
+    static const struct {
+        const char *space;
+        int state, sent;
+    } steps[] = {{"", 1, 5}, {"", 1, 5}, {"", 2, 5}, {"", 2, 6}, {" ", 1, 7}, {"", 2, 6}};
+    CLEANUP(vrrp_dump_clear) struct vrrp_dump parsed = {0};
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        struct vrrp_dumped last = {0};
+        char text[100];
+        snprintf(text, sizeof(text),
+                 "[{%s\"data\":{\"iname\":\"a\",\"state\":%d},\"stats\":{\"advert_sent\":%d}}]",
+                 steps[i].space, steps[i].state, steps[i].sent);
+        assert_true(read_dump(&parsed, text, strlen(text), &last));
+        assert_int_equal(last.state, steps[i].state == 2 ? VRRP_MASTER : VRRP_BACKUP);
+        assert_int_equal(last.counters.advertisements_sent, steps[i].sent);
+    }
+}
+
 static void only_a_whole_array_is_a_dump(void **state)
 {
     static const char *const wrong[] = {"]",     "{}]",        "[{}{}]", "[{},,{}]",
                                         "[{}]]", "[{\"a\":[]", NULL};
+    CLEANUP(vrrp_dump_clear) struct vrrp_dump parsed = {0};
     struct vrrp_dumped last = {0};
     for (const char *const *text = wrong; *text; text++)
-        assert_false(vrrp_dump_read(*text, strlen(*text), note, &last));
-    assert_true(vrrp_dump_read(" [ ]\n", 5, note, &last));
-    assert_true(vrrp_dump_read("[ {} , {} ]", 11, note, &last));
+        assert_false(read_dump(&parsed, *text, strlen(*text), &last));
+    assert_true(read_dump(&parsed, " [ ]\n", 5, &last));
+    assert_true(read_dump(&parsed, "[ {} , {} ]", 11, &last));
 }
 
 static void what_was_counted_says_why_it_is_master(void **state)
@@ -566,6 +595,7 @@ int main(void)
         cmocka_unit_test(what_does_not_fit_is_left_out),
         cmocka_unit_test(what_is_recorded_is_of_its_kind),
         cmocka_unit_test(an_item_is_found_among_many),
+        cmocka_unit_test(each_part_of_an_instance_may_change_alone),
         cmocka_unit_test(only_a_whole_array_is_a_dump),
         cmocka_unit_test(what_was_counted_says_why_it_is_master),
     };

@@ -85,10 +85,11 @@ static void the_judge_knows_each_state_of_a_dump(void **unused)
 {
     static const int numbers[] = {0, 1, 2, 3, 4, 5, 97, 98, 99, 1000, 1001, 1002, 77, -1};
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
+        CLEANUP(vrrp_dump_clear) struct vrrp_dump parsed = {0};
         char dump[80];
         enum vrrp_state state = 0;
         snprintf(dump, sizeof(dump), "[{\"data\":{\"iname\":\"web\",\"state\":%d}}]", numbers[i]);
-        assert_true(vrrp_dump_read(dump, strlen(dump), take_state, &state));
+        assert_true(vrrp_dump_read(&parsed, dump, strlen(dump), take_state, &state));
         assert_well_only_as(state, numbers[i] == 2, numbers[i] == 1);
     }
 }

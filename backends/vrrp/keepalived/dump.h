@@ -47,6 +47,12 @@ struct vrrp_dumped {
     struct vrrp_counters counters;
 };
 
+/** The instances that were parsed last, in the order of the dump. It begins as zeros. */
+struct vrrp_dump {
+    struct vrrp_dump_entry *entries; /**< Owned. */
+    size_t count, room;
+};
+
 /** Return the name of a reason, such as "preempted". The string is static. */
 const char *vrrp_reason_name(enum vrrp_reason reason);
 
@@ -59,10 +65,15 @@ enum vrrp_reason vrrp_reason_of(const struct vrrp_dumped *dumped,
 
 /**
  * Parse a dump.
+ * @param dump The result of the last call, which is updated. Unchanged text is not parsed again.
+ * @param text Has a NUL after its `length`. It may be overwritten, since it holds passwords.
  * @param take Called for each instance.
  * @return false if the text is incomplete, which may mean that keepalived is still writing it.
  */
-bool vrrp_dump_read(const char *text, size_t length,
+bool vrrp_dump_read(struct vrrp_dump *dump, char *text, size_t length,
                     void (*take)(const struct vrrp_dumped *dumped, void *arg), void *arg);
+
+/** Free what a dump holds. */
+void vrrp_dump_clear(struct vrrp_dump *dump);
 
 #endif

@@ -68,6 +68,9 @@ struct vrrp_hold {
 struct vrrp_settings {
     int priority;
     bool preempts, tracks_readiness;
+    bool has_header;     /**< Its advertisements have an authentication header. */
+    bool tracks;         /**< It tracks any object. */
+    bool tracks_program; /**< It tracks a script or a process. */
     uint64_t preempt_ms, interval_ms;
     int64_t down_ms; /**< From vrrp_down_ms(). */
 };
@@ -82,7 +85,7 @@ struct vrrp_item {
     /** Its entry in vrrp->running, or NULL while a commit removes it. Borrowed. Core thread. */
     const struct lyd_node *node;
     struct vrrp_settings settings; /**< From `node`. Core thread. */
-    bool notifies;      /**< It or a member has a notify command for masters. Core thread. */
+    bool notifies;      /**< A command or FIFO learns that it or a member is master. Core thread. */
     char member_of[65]; /**< The sync group of an instance, or "". */
     /**
      * The offset in the item array from this item to the next one of its sync group. The group and
