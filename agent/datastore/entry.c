@@ -28,6 +28,13 @@ void entry_unref(struct entry *entry)
 {
     if (!entry || atomic_fetch_sub_explicit(&entry->refs, 1, memory_order_acq_rel) != 1)
         return;
+    for (struct member_version *next, *version = entry->versions; version; version = next) {
+        next = version->next;
+        entry_unref(version->own);
+        free(version->member);
+        free(version->rows);
+        free(version);
+    }
     entry_unref(entry->validated);
     child_indexes_free(entry->tree);
     lyd_free_all(entry->tree);

@@ -27,6 +27,14 @@ struct row_number {
     uint32_t number; /**< Unique within the entry and never re-used there. */
 };
 
+/** A member's version of an entry, which member_rows_apply() has made. It owns all its fields. */
+struct member_version {
+    struct member_version *next;
+    char *member;
+    char *rows; /**< The texts of the member rows that were applied. */
+    struct entry *own;
+};
+
 /**
  * One independently stored piece of the configuration, such as one virtual server. Other code may
  * read the fields, but must not change them.
@@ -54,6 +62,7 @@ struct entry {
     _Atomic(unsigned char *) digest; /**< The hash of 'text', computed on first use. Owned. */
     /** What entry_validate() has made of an entry that is not valid yet. One reference. */
     _Atomic(struct entry *) validated;
+    struct member_version *versions; /**< Owned, and guarded by the lock in member_rows.c. */
     /** True if validated, with defaults added; false for unfinished work in a candidate. */
     bool valid;
 };

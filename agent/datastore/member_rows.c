@@ -1,13 +1,16 @@
 #include "agent/datastore/member_rows.h"
 
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/lookup.h"
 #include "base/array.h"
 #include "base/cleanup_tree.h"
 #include "base/string_match.h"
+#include "base/text.h"
 
 /* Paths. */
 
@@ -201,6 +204,7 @@ struct overlay {
     const char *member;
     struct lyd_node *tree; /* a copy of the entry's tree, made when the first override changes it */
     bool elsewhere;
+    struct text rows; /* the texts of the overrides that concern the member */
     struct error *err;
 };
 
@@ -231,19 +235,73 @@ static enum outcome apply_row(const struct entry *row, void *arg)
     return DONE;
 }
 
+static enum outcome make_version(const struct snapshot *snapshot, struct overlay *overlay,
+                                 struct entry **own)
+{
+    const struct schema *schema = overlay->schema;
+    const struct entry *entry = overlay->entry;
+    const enum outcome outcome = member_rows_each(schema, snapshot, entry, apply_row, overlay);
+    const bool is_copy = outcome == DONE && overlay->tree && !overlay->elsewhere;
+    /* Check a version that is kept at once, so that validation needs no second copy. */
+    if (is_copy && child_index_of(entry->node))
+        return entry_new_checked(schema, entry->unit, overlay->tree, entry, own, overlay->err);
+    if (is_copy)
+        return entry_new(entry->unit, overlay->tree, entry, own, overlay->err);
+    if (outcome == DONE && !overlay->tree)
+        *own = entry_ref(entry);
+    lyd_free_all(overlay->tree);
+    return outcome == FAILED ? fail_memory(overlay->err) : outcome;
+}
+
+static enum outcome note_row(const struct entry *row, void *arg)
+{
+    struct overlay *overlay = arg;
+    if (changes_member(row, overlay->member))
+        text_add_string(&overlay->rows, allocated((char *)entry_text(row)));
+    return DONE;
+}
+
+static pthread_mutex_t versions_lock = PTHREAD_MUTEX_INITIALIZER;
+
+/* Return the place of a member's version in an entry. Call it with versions_lock held. */
+static struct member_version *find_version(struct entry *entry, const char *member)
+{
+    struct member_version *version = entry->versions;
+    while (version && strcmp(version->member, member) != 0)
+        version = version->next;
+    if (version)
+        return version;
+    version = xmalloc(sizeof(*version));
+    *version = (struct member_version){.next = entry->versions, .member = xstrdup(member)};
+    entry->versions = version;
+    return version;
+}
+
 enum outcome member_rows_apply(const struct schema *schema, const struct snapshot *snapshot,
                                const struct entry *entry, const char *member, struct entry **own,
                                struct error *err)
 {
     struct overlay overlay = {.schema = schema, .entry = entry, .member = member, .err = err};
-    const enum outcome outcome = member_rows_each(schema, snapshot, entry, apply_row, &overlay);
     *own = NULL;
-    if (outcome == DONE && overlay.tree && !overlay.elsewhere)
-        return entry_new(entry->unit, overlay.tree, entry, own, err);
-    if (outcome == DONE && !overlay.tree)
-        *own = entry_ref(entry);
-    lyd_free_all(overlay.tree);
-    return outcome == FAILED ? fail_memory(err) : outcome;
+    if (child_index_of(entry->node))
+        member_rows_each(schema, snapshot, entry, note_row, &overlay);
+    if (!overlay.rows.length)
+        return make_version(snapshot, &overlay, own);
+    AUTO_FREE char *rows = text_take(&overlay.rows);
+    enum outcome outcome = DONE;
+    pthread_mutex_lock(&versions_lock);
+    struct member_version *version = find_version((struct entry *)entry, member);
+    /* A new entry gets its number only with its commit. */
+    if (!version->own || version->own->number != entry->number ||
+        strcmp(version->rows, rows) != 0) {
+        entry_unref(TAKE(version->own));
+        free(version->rows);
+        version->rows = TAKE(rows);
+        outcome = make_version(snapshot, &overlay, &version->own);
+    }
+    *own = version->own ? entry_ref(version->own) : NULL;
+    pthread_mutex_unlock(&versions_lock);
+    return outcome;
 }
 
 /* Checking per-member overrides. */

@@ -4,8 +4,7 @@
  *
  * There are two kinds. A "member value" gives one member its own value of a leaf. A "placement"
  * restricts a list entry to some members. Both identify their target node by its path, which is
- * their first key, so all rows for one entry are adjacent in a snapshot. Pure functions; any
- * thread.
+ * their first key, so all rows for one entry are adjacent in a snapshot. Any thread.
  */
 #ifndef NORIA_DATASTORE_MEMBER_ROWS_H
 #define NORIA_DATASTORE_MEMBER_ROWS_H
@@ -75,9 +74,9 @@ bool member_is_left_out(const struct schema *schema, const struct snapshot *snap
 
 /**
  * Apply the per-member overrides to a configuration entry, giving the version for one member of the
- * device group.
+ * device group. An entry with a long list keeps each member's last version for further calls.
  * @param[out] own Gets one reference. It is the entry itself if no override concerns the member,
- *     and otherwise a new entry that must still be validated. It is NULL if the entry is restricted
+ *     and otherwise a copy that may still need validation. It is NULL if the entry is restricted
  *     to other members.
  */
 enum outcome member_rows_apply(const struct schema *schema, const struct snapshot *snapshot,

@@ -4,6 +4,7 @@ Ten times the length takes linear work about 10 times the processor time, and qu
 times. unit/growth.c tries every list of the modules, without an agent.
 """
 
+import os
 import re
 
 import pytest
@@ -121,6 +122,23 @@ def test_rules_hold_in_a_long_list(long_server):
                 session.edit(servers(server("web", wrong)), "running")
             assert culprit in refusal.value.path
         assert session.data("running") == before
+
+
+def test_a_long_entry_follows_the_changes_of_its_member_value(long_server):
+    """The entry keeps the member's version, which must not outlive the value."""
+    def method(value):
+        return ('<group-sync xmlns="urn:noria:yang:noria-group-sync"><member-value><path>'
+                "/noria-virtual-server:virtual-servers/virtual-server[name='web']"
+                f"/real-server[address='{LAST}'][port='80']/forwarding-method</path>"
+                f"<member>{os.uname().nodename}</member><value>{value}</value>"
+                "</member-value></group-sync>")
+    with long_server.session() as session:
+        for _ in range(2):
+            session.edit(method("nat"), "running")
+            with pytest.raises(RpcError) as refusal:
+                session.edit(method("dr"), "running")
+            assert LAST in refusal.value.path
+            set_weight(session)
 
 
 def test_changes_of_a_long_list_are_told_and_stored(long_server):
