@@ -74,6 +74,7 @@ struct backend_step {
      */
     bool keeps_data;
     bool unconfirmed; /**< This is a confirmed commit, so it may be rolled back later. */
+    bool only_check;  /**< This is a dry run: the plan is released, and never applied. */
     /**
      * If the members of a device group share the engine's state (sharing.h), they apply a change
      * one after the other. `peer_before` is true if another member has already applied the change.

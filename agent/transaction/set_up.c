@@ -141,6 +141,7 @@ static void share_out(struct transaction *transaction)
                                            .ends_unconfirmed = request->rollback == ROLLBACK_TRIAL,
                                            .keeps_data = request->rollback != ROLLBACK_NONE,
                                            .unconfirmed = request->unconfirmed,
+                                           .only_check = request->only_check,
                                            .done = transaction_step_ended,
                                            .transaction = transaction};
         for (size_t i = 0; i < all->count; i++)

@@ -50,34 +50,30 @@ static bool is_virtual_server(const struct change *change)
 }
 
 /*
- * Build the health checks (the service) of a virtual server. If this node does not currently serve
- * the virtual server, because it is on standby, the checks are only validated, and *service is
- * NULL.
+ * Build the health checks (the service) of a virtual server. In a dry run, or if this node is on
+ * standby for the virtual server, the checks are only validated, and exchange->after stays NULL.
  */
-static enum outcome service_of(struct health_engine *engine, const struct entry *entry,
-                               struct health_service **service, struct error *err)
+static enum outcome service_of(struct backend_step *step, const struct entry *entry,
+                               struct exchange *exchange)
 {
-    bool served = steering_serves(engine->backend->agent, entry->node);
-    *service = NULL;
+    struct health_engine *engine = step->backend->data;
+    const bool served = steering_serves(step->backend->agent, entry->node);
     if (!served && leaf_is(entry->node, "enabled", "false"))
         return DONE;
-    enum outcome outcome = service_new(engine, entry, service, err);
-    if (!served) {
-        service_free(*service);
-        *service = NULL;
-    }
-    return outcome;
+    return served && !step->only_check
+               ? service_new(engine, entry, &exchange->after, &step->error)
+               : service_check(engine, entry, exchange->before, &step->error);
 }
 
-static enum outcome plan_exchange(struct health_engine *engine, const struct change *change,
-                                  struct plan *plan, struct error *err)
+static enum outcome plan_exchange(struct backend_step *step, const struct change *change,
+                                  struct plan *plan)
 {
+    struct health_engine *engine = step->backend->data;
     const struct entry *entry = change->before ? change->before : change->after;
     struct exchange *exchange = &plan->exchanges[plan->count];
     *exchange = (struct exchange){
         .before = hash_table_find_text(&engine->services, leaf_value(entry->node, "name"))};
-    enum outcome outcome =
-        change->after ? service_of(engine, change->after, &exchange->after, err) : DONE;
+    enum outcome outcome = change->after ? service_of(step, change->after, exchange) : DONE;
     if (outcome == DONE && (exchange->before || exchange->after))
         plan->count++;
     return outcome;
@@ -92,7 +88,7 @@ void health_prepare(struct backend *backend, struct backend_step *step)
     struct plan *plan = xcalloc(1, sizeof(*plan) + changes->count * sizeof(*plan->exchanges));
     for (size_t i = 0; i < changes->count && outcome == DONE; i++)
         if (is_virtual_server(&changes->changes[i]))
-            outcome = plan_exchange(backend->data, &changes->changes[i], plan, &step->error);
+            outcome = plan_exchange(step, &changes->changes[i], plan);
         else if (!plan->volume_checks && !strcmp(changes->changes[i].unit->path, HEALTH_VOLUME))
             outcome = volume_checks_new(backend->data, step->changes->after, &plan->volume_checks,
                                         &step->error);

@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "agent/core/agent.h"
+#include "agent/datastore/edit.h"
 #include "agent/datastore/lookup.h"
+#include "agent/datastore/plain.h"
 #include "backends/health/service.h"
 
 /* What the last planned check says for any real server. Most inherit the same check. */
@@ -30,6 +32,7 @@ struct defaults {
     const char *address, *port; /* the virtual server's, or NULL */
     const char *mark;
     struct pattern *pattern;
+    const struct lyd_node *known; /* The next real server that service_check() may leave out. */
 };
 
 static uint64_t time_of(const struct lyd_node *node, const char *name, uint64_t otherwise)
@@ -306,9 +309,23 @@ static void recall(struct health_server *server)
     server->raw = server->health;
 }
 
+/* Whether the running service has a real server with the same settings. */
+static bool is_known(const struct lyd_node *real, struct defaults *defaults)
+{
+    const struct lyd_node *twin = defaults->known;
+    bool same = twin && plain_same(twin, real);
+    if (twin && !same) {
+        twin = edit_twin(real, lyd_parent(twin));
+        same = twin && plain_same(twin, real);
+    }
+    if (twin && next_of_name(twin))
+        defaults->known = next_of_name(twin);
+    return same;
+}
+
 /* Also those without checks: they serve, so they count for the quorum. */
 static enum outcome fill_servers(struct health_service *service, const struct lyd_node *node,
-                                 const struct defaults *defaults, struct error *err)
+                                 struct defaults *defaults, struct error *err)
 {
     size_t count = lookup_count(node, "sorry-server");
     CHILDREN(node, "real-server", real)
@@ -316,7 +333,7 @@ static enum outcome fill_servers(struct health_service *service, const struct ly
     service->servers = xcalloc(count, sizeof(*service->servers));
     enum outcome outcome = DONE;
     CHILDREN(node, "real-server", real) {
-        if (outcome != DONE || leaf_is(real, "enabled", "false"))
+        if (outcome != DONE || is_known(real, defaults) || leaf_is(real, "enabled", "false"))
             continue;
         struct health_server *server = &service->servers[service->server_count++];
         server->service = service;
@@ -377,8 +394,9 @@ static void copy_commands(struct health_service *service, const struct lyd_node 
     service->hook_user = xstrdup(leaf_value(health, "hook-user"));
 }
 
-enum outcome service_new(struct health_engine *engine, const struct entry *entry,
-                         struct health_service **result, struct error *err)
+static enum outcome make_service(struct health_engine *engine, const struct entry *entry,
+                                 const struct lyd_node *known, struct health_service **result,
+                                 struct error *err)
 {
     static const struct probe_timing no_timing;
     static const struct verdict_rule no_rule;
@@ -402,6 +420,7 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
         .port = leaf_value(served, "port"),
         .mark = leaf_value(served, "firewall-mark"),
         .pattern = &pattern,
+        .known = known,
     };
     struct health_service *service = xcalloc(1, sizeof(*service));
     service->engine = engine;
@@ -430,6 +449,39 @@ enum outcome service_new(struct health_engine *engine, const struct entry *entry
         service->lost = steering_quorum_lost(engine->backend->agent, service->name);
     *result = service;
     return DONE;
+}
+
+enum outcome service_new(struct health_engine *engine, const struct entry *entry,
+                         struct health_service **result, struct error *err)
+{
+    return make_service(engine, entry, NULL, result, err);
+}
+
+/* Whether two versions of a virtual server differ at most in their real servers. */
+static bool has_same_settings(const struct lyd_node *old, const struct lyd_node *new)
+{
+    const struct lysc_node *list =
+        lys_find_child(new->schema, new->schema->module, "real-server", 0, 0, 0);
+    for (old = lyd_child(old), new = lyd_child(new);; old = old->next, new = new->next) {
+        while (old && old->schema == list)
+            old = old->next;
+        while (new && new->schema == list)
+            new = new->next;
+        if (!old || !new || !plain_same(old, new))
+            return !old && !new;
+    }
+}
+
+enum outcome service_check(struct health_engine *engine, const struct entry *entry,
+                           const struct health_service *running, struct error *err)
+{
+    const struct lyd_node *known = running && has_same_settings(running->entry->node, entry->node)
+                                       ? child_node(running->entry->node, "real-server")
+                                       : NULL;
+    struct health_service *service;
+    const enum outcome outcome = make_service(engine, entry, known, &service, err);
+    service_free(service);
+    return outcome;
 }
 
 static void clear_history(struct health_server *server)

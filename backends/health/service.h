@@ -180,6 +180,13 @@ struct health_service {
 };
 
 /**
+ * Check that service_new() would accept a virtual server. In plan.c.
+ * @param running Its present service, whose unchanged real servers need no check. May be NULL.
+ */
+enum outcome service_check(struct health_engine *engine, const struct entry *entry,
+                           const struct health_service *running, struct error *err);
+
+/**
  * Build a service from a virtual server, even one that this node does not serve. No check runs yet.
  * In plan.c.
  * @param[out] service NULL if the virtual server has no health checks.

@@ -11,7 +11,8 @@ import pytest
 
 import cli
 from daemon import SANITIZED, Daemon
-from long_lists import FIRST, NAT, SHAPES, cost, octets, reals, set_weight, web
+from health import check, health
+from long_lists import FIRST, NAT, RARE_CHECK, SHAPES, cost, octets, reals, set_weight, web
 from netconf import RpcError, real, server, servers
 from vrrp import instance, vrrp
 
@@ -139,6 +140,22 @@ def test_a_long_entry_follows_the_changes_of_its_member_value(long_server):
                 session.edit(method("dr"), "running")
             assert LAST in refusal.value.path
             set_weight(session)
+
+
+def test_a_dry_run_finds_the_bad_check_among_unchanged_real_servers(daemon_factory):
+    validate = "<validate><source><candidate/></source></validate>"
+    other_family = health(check("c", content="<bind-address>::1</bind-address>"))
+    with daemon_factory(null="all").session() as session:
+        session.set(servers(web(NAT + reals(300) + RARE_CHECK)))
+        for wrong in (real(FIRST, 80, other_family), real("127.2.0.1", 80, other_family),
+                      real(FIRST, 80, operation="delete") + real(LAST, 80, other_family),
+                      other_family):
+            session.edit(servers(server("web", wrong)))
+            with pytest.raises(RpcError, match="different families"):
+                session.rpc(validate)
+            session.rpc("<discard-changes/>")
+        session.edit(servers(server("web", real(LAST, 80, "<weight>7</weight>"))))
+        session.rpc(validate)
 
 
 def test_changes_of_a_long_list_are_told_and_stored(long_server):
