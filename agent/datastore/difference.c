@@ -18,6 +18,28 @@ static const struct lyd_node *first_child(const struct lyd_node *parent,
     return given(schema_next_instance(schema, child_node(parent, schema->name)));
 }
 
+/*
+ * Compare two lists pair by pair, which needs no look-up.
+ * @return false, without a call, unless both lists have the same keys in the same order.
+ */
+static bool compare_pairs(const struct lyd_node *old, const struct lyd_node *new,
+                          difference_function *function, void *arg)
+{
+    const struct lyd_node *a = old, *b = new, *end = new;
+    for (; a && b; a = next_of_name(a), b = next_of_name(b)) {
+        if (plain_same(a, b))
+            continue;
+        if (lyd_compare_single(a, b, 0))
+            return false;
+        end = next_of_name(b);
+    }
+    if (a || b)
+        return false;
+    for (; new != end; old = next_of_name(old), new = next_of_name(new))
+        difference_each(old, new, function, arg);
+    return true;
+}
+
 /* Compare the children of one name. */
 static void compare_children(const struct lysc_node *schema, const struct lyd_node *before,
                              const struct lyd_node *after, difference_function *function, void *arg)
@@ -28,6 +50,8 @@ static void compare_children(const struct lysc_node *schema, const struct lyd_no
         old = next_of_name(old);
         new = next_of_name(new);
     }
+    if (schema->nodetype == LYS_LIST && compare_pairs(old, new, function, arg))
+        return;
     for (node = old; node; node = next_of_name(node))
         if (!given(edit_twin(node, after)))
             function(arg, node, NULL);

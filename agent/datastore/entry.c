@@ -451,7 +451,12 @@ enum outcome entry_continue(struct entry **entry, const struct entry *previous, 
 
 bool entry_same(const struct entry *a, const struct entry *b)
 {
-    return a == b || (a->unit == b->unit && plain_same(a->tree, b->tree));
+    const char *one = a->text, *other = b->text;
+    if (a == b)
+        return true;
+    /* Texts show a difference much faster than trees do. */
+    return a->unit == b->unit && !(one && other && strcmp(one, other) != 0) &&
+           plain_same(a->tree, b->tree);
 }
 
 const char *entry_text(const struct entry *entry)
