@@ -13,7 +13,7 @@
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 
-static const struct lyd_node *find_virtual(const struct agent *agent, const char *name)
+const struct lyd_node *steering_find_virtual(const struct agent *agent, const char *name)
 {
     return lookup_node(agent->schema, agent->running, UNIT, name);
 }
@@ -87,7 +87,7 @@ const struct lyd_node *steering_find_twin(const struct lyd_node *node)
 
 bool steering_is_configured(const struct agent *agent, const struct steering_key *key)
 {
-    const struct lyd_node *server = find_virtual(agent, key->virtual_server);
+    const struct lyd_node *server = steering_find_virtual(agent, key->virtual_server);
     return server && (!key->address || steering_configured_in(server, key));
 }
 
@@ -100,7 +100,7 @@ bool steering_is_only_sorry(const struct lyd_node *server, const struct steering
 
 bool steering_follows_host(const struct agent *agent, const struct steering_key *key)
 {
-    return steering_is_only_sorry(find_virtual(agent, key->virtual_server), key);
+    return steering_is_only_sorry(steering_find_virtual(agent, key->virtual_server), key);
 }
 
 const struct snapshot *steering_typed(const struct agent *agent)
@@ -159,7 +159,7 @@ struct steering_record *steering_record_for(struct steering *steering,
 
 bool steering_is_enabled(struct agent *agent, const struct steering_key *key)
 {
-    const struct lyd_node *server = find_virtual(agent, key->virtual_server);
+    const struct lyd_node *server = steering_find_virtual(agent, key->virtual_server);
     return server && steering_serves(agent, server) &&
            (!key->address || is_enabled(steering_configured_in(server, key)));
 }
@@ -196,8 +196,8 @@ struct steering_order steering_order_in(const struct lyd_node *real)
 
 bool steering_is_disabled(const struct agent *agent, const struct steering_key *key)
 {
-    return leaf_is(steering_configured_in(find_virtual(agent, key->virtual_server), key), "enabled",
-                   "false");
+    return leaf_is(steering_configured_in(steering_find_virtual(agent, key->virtual_server), key),
+                   "enabled", "false");
 }
 
 struct steering_order steering_next_leave(void)
@@ -214,7 +214,7 @@ void steering_configured_order(const struct agent *agent, const struct steering_
                                struct steering_order *order)
 {
     const struct lyd_node *own =
-        steering_configured_in(find_virtual(agent, key->virtual_server), key);
+        steering_configured_in(steering_find_virtual(agent, key->virtual_server), key);
     *order = steering_order_in(own ? own : find_typed(agent, key));
     const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
     const bool is_page = !own && !find_typed(agent, key) && find_typed(agent, &sorry) &&

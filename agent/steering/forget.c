@@ -57,12 +57,13 @@ static void forget_verdict(struct steering *steering, struct steering_record *re
 }
 
 /* Order and verdict have an end each: who gave a verdict does not repeat it for an order's end. */
-static void check_record(struct steering *steering, struct steering_record *record)
+static void check_record(struct steering *steering, struct steering_record *record,
+                         const struct lyd_node *server)
 {
     struct steering_service *service = record->service;
     struct steering_key key = steering_record_key(record);
     struct steering_order of_host;
-    const bool configured = steering_is_configured(steering->agent, &key);
+    const bool configured = steering_configured_in(server, &key);
     const bool can_hold =
         configured ||
         steering_can_hold(steering->agent, steering_typed(steering->agent), &key, record->order);
@@ -104,15 +105,14 @@ static void check_record(struct steering *steering, struct steering_record *reco
 static void check_service(struct steering *steering, struct steering_service *service)
 {
     struct steering_record *record = service->records, *next;
-    struct steering_key key = {.virtual_server = service->name};
+    const struct lyd_node *server = steering_find_virtual(steering->agent, service->name);
     for (; record; record = next) {
         next = record->next_of_service;
-        check_record(steering, record);
+        check_record(steering, record, server);
     }
     if (!transactions_unsettled(steering->agent->transactions))
         service->unconfirmed = false;
-    if (service->quorum_lost && !service->unconfirmed &&
-        !steering_is_configured(steering->agent, &key)) {
+    if (service->quorum_lost && !service->unconfirmed && !server) {
         uv_mutex_lock(&steering->lock);
         service->quorum_lost = false;
         uv_mutex_unlock(&steering->lock);

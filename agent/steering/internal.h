@@ -391,6 +391,9 @@ void steering_maintain_all(struct steering *steering);
  */
 bool steering_is_configured(const struct agent *agent, const struct steering_key *key);
 
+/** Return the virtual server that this node has under a name, or NULL. Borrowed. */
+const struct lyd_node *steering_find_virtual(const struct agent *agent, const char *name);
+
 /**
  * Return whether the key of an order belongs to a checked sorry server of `server`, and to no real
  * server. Any thread.
