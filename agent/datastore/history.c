@@ -32,8 +32,8 @@
  */
 #define LARGE_FILE (1 << 20)
 
-/* Number of large files whose lists of revisions are cached. */
-#define MEMOS 4
+/* Number of large files whose lists are cached. Each listed revision may have its own file. */
+#define MEMOS HISTORY_REVISIONS
 
 /* A snapshot or journal file, either current or archived. */
 struct part {
