@@ -24,9 +24,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from cluster import CLUSTER, Cluster, look, status  # noqa: E402
 from daemon import Daemon  # noqa: E402
+from kit.notifications import Subscriber  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
-from test_notifications import Subscriber  # noqa: E402
 from usage import processor_time  # noqa: E402
 
 IDLE = 15  # seconds

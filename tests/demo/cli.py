@@ -10,8 +10,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from cli import NORIA  # noqa: E402
 from daemon import Daemon  # noqa: E402
+from kit.traffic import CLEANUP, set_up_network  # noqa: E402
 from netconf import wait_for  # noqa: E402
-from test_traffic import CLEANUP, set_up_network  # noqa: E402
 from webs import Web  # noqa: E402
 
 ADDRESS = "192.0.2.80"

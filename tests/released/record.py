@@ -13,11 +13,10 @@ import tempfile
 
 from cli import noria
 from daemon import Daemon
+from kit.alarms import ALARMS, agentx, is_active, on_alarm
+from kit.clocks import YEAR, own_clock
+from kit.steering import act, drain, judge, verdict
 from netconf import AGENT, SERVERS, real, server, servers, wait_for
-from test_alarms import ALARMS, agentx, is_active, on_alarm
-from test_host_orders import drain
-from test_resilience_clock import YEAR, own_clock
-from test_steering import act, judge, verdict
 from vrrp import VRRP, action, instance, vrrp
 
 HEALTH = "urn:noria:yang:noria-health"

@@ -14,9 +14,9 @@ from collections.abc import Iterable
 
 from group import Member, Network
 from group_sync import edit, in_sync, no_server, server
+from kit.group_orders import agree
+from kit.planned_moves import REBOOTED
 from netconf import real
-from test_group_orders import agree
-from test_planned_moves_evidence import REBOOTED
 
 # libyang 2 and 3 print an identity differently, and only libyang 3 sorts lists.
 UNSORTED = "<scheduler>rr</scheduler>" + "".join(real(f"198.51.100.{host}", 80)

@@ -11,10 +11,10 @@ import shutil
 import sys
 import tempfile
 
+from kit.pairs import ADDRESS, Director, directors, instance
+from kit.planned_moves import wait_for_leaf
 from netconf import wait_for
 from record_group import copy_state, make_up_boot
-from test_group_planned_moves import wait_for_leaf
-from test_readiness import ADDRESS, Director, directors, instance
 
 CHECK = "health delay-loop 300ms retry 0 check port tcp"
 

@@ -12,11 +12,11 @@ import socket
 import struct
 
 import cli
+from kit.snmp import AGENT_VERSION, REAL, VIRTUAL
 from netconf import BASE, RpcError
 from place import TOKEN, owned
 from snmp_packet import (GAUGE, GET, GETBULK, NOTHING, OID, SET, STRING, answer_of, ask, integer,
                          message)
-from test_snmp import AGENT_VERSION, REAL, VIRTUAL
 
 EVENT = "urn:ietf:params:xml:ns:netconf:notification:1.0"
 NAME, WEIGHT = 2, 8

@@ -11,9 +11,9 @@ import paramiko
 from at_random_network import DIRECTOR, VIP, Clients
 from daemon import nacm
 from health import HEALTH, check, health
+from kit.ssh import keygen
 from netconf import SERVERS, Session, real, server, servers
 from sync_table import entered
-from test_ssh import keygen
 
 HISTORY = "urn:noria:yang:noria-history"
 OPERATIONS = "urn:noria:yang:noria-operations"

@@ -1,4 +1,4 @@
-"""Further hosts on the bridge of test_vrrp.py, each a namespace."""
+"""Further hosts on the bridge of kit/vrrp_nodes.py, each a namespace."""
 
 import os
 

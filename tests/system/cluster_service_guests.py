@@ -14,10 +14,10 @@ import time
 import urllib.request
 
 from cluster import CLUSTER, look, order
+from kit.clusters import alarms
+from kit.notifications import Subscriber
 from netconf import wait_for
 from rig import commanding, obey, own_number, reach, report
-from test_cluster import alarms
-from test_notifications import Subscriber
 from volume import VolumeNode, confirmed, resource, run, volumes
 
 ADDRESS = "10.99.0.80"

@@ -11,6 +11,8 @@ import pytest
 from daemon import Daemon, make_certificate
 from hangs import describe_waits
 
+pytest.register_assert_rewrite("kit")
+
 
 def pytest_addoption(parser, pluginmanager):
     for plugin in ("results", "work_queue", "selection"):

@@ -4,9 +4,9 @@ import json
 import subprocess
 
 from group import GROUP
+from kit.ansible_modules import Node
 from netconf import RpcError
 from restconf import JSON, PASSWORD
-from test_ansible_config import Node
 
 from plugins.plugin_utils import duty
 from plugins.plugin_utils.session import Failure, leaves

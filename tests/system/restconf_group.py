@@ -9,9 +9,9 @@ from daemon import AGENT, nacm
 from ecmp import socket_in
 from group import Member, Network
 from group_sync import edit, in_sync
+from kit.ssh import keygen
 from netconf import SERVERS, Session, wait_for
 from restconf import HASH, PASSWORD, Client, basic, settings
-from test_ssh import keygen
 
 
 def rule(name, action, rights, path):

@@ -4,30 +4,11 @@ import re
 
 import pytest
 
+from kit.alarms import ALARMS, LIST, TYPES, agentx, alarm, is_active, on_alarm
+from kit.notifications import Subscriber
 from netconf import AGENT, RpcError, wait_for
-from test_notifications import Subscriber
-
-ALARMS = "urn:ietf:params:xml:ns:yang:ietf-alarms"
-TYPES = "urn:noria:yang:noria-alarms"
-SNMP = "/noria-agent:agent/backend[name='snmp-agent']"
-LIST = "alarms/alarm-list/alarm"
-
-
-def agentx(socket):
-    return (f'<snmp-agent xmlns="{AGENT}"><mode>agentx</mode><agentx-socket>{socket}'
-            "</agentx-socket></snmp-agent>")
-
 
 MASTER = f'<snmp-agent xmlns="{AGENT}"><mode>master</mode></snmp-agent>'
-
-
-def alarm(session, resource_word="snmp-agent"):
-    """The leaves of the one alarm whose resource holds a word; None if there is none."""
-    names = ["resource", "is-cleared", "perceived-severity", "alarm-text"]
-    rows = zip(*[session.get(f"{LIST}/{name}") for name in names])
-    found = [dict(zip(names, row)) for row in rows if resource_word in row[0]]
-    assert len(found) <= 1
-    return found[0] if found else None
 
 
 def history(session):
@@ -37,19 +18,6 @@ def history(session):
 def is_cleared(session):
     found = alarm(session)
     return found and found["is-cleared"] == "true"
-
-
-def is_active(session):
-    found = alarm(session)
-    return found and found["is-cleared"] == "false"
-
-
-def on_alarm(operation):
-    """An operation on the alarm of SNMP's backend."""
-    return (f'<action xmlns="urn:ietf:params:xml:ns:yang:1"><alarms xmlns="{ALARMS}"><alarm-list>'
-            f'<alarm><resource xmlns:noria-agent="{AGENT}">{SNMP}</resource>'
-            f'<alarm-type-id xmlns:t="{TYPES}">t:backend-down</alarm-type-id>'
-            f"<alarm-type-qualifier/>{operation}</alarm></alarm-list></alarms></action>")
 
 
 def on_list(operation):

@@ -1,7 +1,6 @@
 """Routes of virtual servers with 'announce', and drains of a director, in a real kernel."""
 
 import contextlib
-import json
 import re
 import shutil
 import socket
@@ -13,40 +12,19 @@ from cli import Terminal, advice_of, follow_advice, noria
 from daemon import free_port
 from director import director, directors, run
 from health import QUICK, Listener, check, health
+from kit.alarms import alarms
+from kit.announcements import (ANNOUNCE, BIND, ONE, SIX, TWO, announce, offering, order, reach,
+                               routes)
+from kit.metrics import settings
+from kit.steering import judge, verdict
 from netconf import RpcError, item, items, real, server, servers, stays, wait_for
 from status_page import TOKEN, page
-from test_drift import alarms
-from test_metrics import settings
-from test_steering import judge, verdict
 from verdict import Verdict
 
 pytestmark = pytest.mark.kernel
 
-ANNOUNCE = "urn:noria:yang:noria-announce"
-BIND = "<bind-address><interface>lo</interface></bind-address>"
 NO_DAEMON = f'<routing-daemon xmlns="{ANNOUNCE}">none</routing-daemon>'
 WIDE = {"COLUMNS": "400"}
-ONE, TWO, SIX = "203.0.113.1", "203.0.113.2", "2001:db8:1::1"
-
-
-def announce(content=""):
-    return f'<announce xmlns="{ANNOUNCE}">{content}</announce>'
-
-
-def offering(name="web", address=ONE, port=80, content="", more=BIND):
-    reals = real("fd00::1" if ":" in address else "10.0.0.1", port)
-    return server(name, announce(content) + more + reals, address, port)
-
-
-def routes(table=110, namespace=None):
-    """The addresses of all routes in a table."""
-    return sorted(route["dst"] for route in json.loads(run(
-        "ip", "-j", "route", "show", "table", "all", namespace=namespace))
-        if route.get("table") == str(table))
-
-
-def reach(*addresses, **where):
-    wait_for(lambda: routes(**where) == sorted(addresses), f"routes to {addresses}")
 
 
 def states(session):
@@ -57,10 +35,6 @@ def states(session):
 
 def active(session):
     return {kind: text for kind, cleared, text in alarms(session) if not cleared}
-
-
-def order(session, verb, content=""):
-    session.rpc(f'<{verb}-director xmlns="{ANNOUNCE}">{content}</{verb}-director>')
 
 
 @contextlib.contextmanager

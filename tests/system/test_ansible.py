@@ -1,32 +1,21 @@
 """The playbooks of integrations/ansible, run by ansible-playbook over SSH."""
 
-import pathlib
 import re
 import shutil
 
 import pytest
 
-from daemon import PERMIT_ADMIN, SOURCE, USER, free_port, make_user
+from daemon import SOURCE, USER, free_port
 from health import QUICK, Listener, check, checked
+from kit.ansible_fleet import fixture_fleet  # noqa: F401 (a fixture)
 from netconf import AGENT, BASE, real, server, servers, wait_for
-from playbooks import calm_settings, play_of, player
+from playbooks import play_of
 
 pytestmark = pytest.mark.skipif(not shutil.which("ansible-playbook"),
                                 reason="ansible is not installed")
 
 WEB = {"name": "web", "address": "192.0.2.10", "port": 80, "scheduler": "wrr",
        "real_servers": [{"address": "10.0.0.1"}, {"address": "10.0.0.2", "weight": 2}]}
-
-
-@pytest.fixture(name="fleet")
-def fixture_fleet(daemon_factory, tmp_path):
-    """A daemon without a kernel, and a function that runs a playbook against it."""
-    daemon = daemon_factory(start=False, null="all")
-    daemon.config.write_text(daemon.default_configuration(make_user(tmp_path)) + PERMIT_ADMIN)
-    daemon.start()
-    play = player(tmp_path, daemon, daemon.ssh_port, ANSIBLE_CONFIG=calm_settings(tmp_path))
-    play.daemon, play.folder = daemon, pathlib.Path(tmp_path)
-    return play
 
 
 def changed(output):

@@ -12,9 +12,9 @@ import yaml
 from daemon import SOURCE, make_user
 from group import Network
 from group_sync import weight
+from kit.pairs import ADDRESS, Director
 from netconf import AGENT, BASE, wait_for
 from playbooks import CURRENT, PLAYBOOKS, ansible, fleet_player, host, play_of
-from test_readiness import ADDRESS, Director
 from vrrp import Node
 
 pytestmark = pytest.mark.skipif(not shutil.which("ansible-playbook"),

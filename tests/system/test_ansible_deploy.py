@@ -9,13 +9,12 @@ import yaml
 import cli
 from group import fixture_group_factory  # noqa: F401 - a fixture
 from health import Listener
+from kit.ansible_fleet import SERVER, fixture_fleet  # noqa: F401 (a fixture)
+from kit.ansible_modules import WEB, Node, fixture_node  # noqa: F401 (a fixture)
+from kit.ansible_traffic import (ADDRESSES, client, fixture_pair,  # noqa: F401 (fixtures)
+                                 fixture_play, python)
 from netconf import wait_for
 from playbooks import calm_settings, fleet_player, host, play_of
-from test_ansible import fixture_fleet  # noqa: F401 - a fixture
-from test_ansible_config import WEB, Node, fixture_node  # noqa: F401 - a fixture
-from test_ansible_round_trip import SERVER
-from test_ansible_traffic import ADDRESSES, client, python
-from test_ansible_traffic import fixture_pair, fixture_play  # noqa: F401 - fixtures
 
 from plugins.modules import order as module
 from plugins.plugin_utils import configuration, orders

@@ -14,9 +14,9 @@ import cli
 import vrrp
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Namespaces, Network
+from kit.ansible_modules import Node
 from netconf import wait_for
 from playbooks import CURRENT, ansible, calm_settings, fleet_player, host, play_of
-from test_ansible_config import Node
 
 from plugins.plugin_utils import agreement, schema
 from plugins.plugin_utils.change import Terms

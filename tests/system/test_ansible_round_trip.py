@@ -13,7 +13,8 @@ import cli
 import vrrp
 from daemon import make_user
 from group import fixture_group_factory  # noqa: F401 - a fixture
-from test_ansible_config import WEB, Node, fixture_node  # noqa: F401 - a fixture
+from kit.ansible_fleet import SERVER
+from kit.ansible_modules import WEB, Node, fixture_node  # noqa: F401 (a fixture)
 
 from plugins.plugin_utils import configuration, group, orders, schema, settings, ssh, tree, values
 from plugins.plugin_utils.change import Terms
@@ -23,7 +24,6 @@ WORDS = ["", "::", "::/0", "::1", "yes", "no", "010", "0300", "1e3", "null", "tr
          "100", "a,b", "a b", " a ", "it's", '"q"', "a'b\"c", "a/b=c%2F", "<&>]]>", "[x]",
          "nvs:x", "noria-vrrp:x", ":x", "é", "a\nb", "5m", "/bin/true", "10.0.0.9", "10.0.0.0/8",
          "10.0.0.9:80", "{{ x }}", "eth0", "x", "y"]
-SERVER = "/noria-virtual-server:virtual-servers/virtual-server"
 START = f"""
 netconf-server:
   listen: [{{name: six, address: "::", port: 8300}}]

@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from daemon import SOURCE
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import RpcError, wait_for
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401
 from vrrp import instance, vrrp
 
 # How needrestart reads its files, and the decision of each entry that it may choose for dlm.

@@ -7,8 +7,8 @@ import subprocess
 import pytest
 
 from director import director, directors, run
+from kit.ipvs import failing
 from netconf import RpcError, real, server, servers, wait_for
-from test_ipvs_faults import failing
 
 pytestmark = pytest.mark.kernel
 

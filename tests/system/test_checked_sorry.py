@@ -5,12 +5,12 @@ import pytest
 from cli import noria
 from daemon import free_port
 from health import QUICK, Listener, check, checked, health
+from kit.metrics import settings, values
+from kit.snmp import NORIA, walk
+from kit.snmp_traps import Receiver, fixture_daemon, target  # noqa: F401 (a fixture)
+from kit.snmp_users import agent
 from netconf import stays, wait_for
 from status_page import BEARER, TOKEN, Words, fetch
-from test_metrics import settings, values
-from test_snmp import NORIA, walk
-from test_snmp_notify import Receiver, fixture_daemon, target  # noqa: F401
-from test_snmp_users import agent
 from verdict import Verdict, wait_until_well
 
 CHECKED = QUICK + check("port") + "<check-sorry-servers>true</check-sorry-servers>"

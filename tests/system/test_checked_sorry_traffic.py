@@ -8,9 +8,9 @@ import pytest
 
 from cli import noria
 from health import HASTY, QUICK, Listener, check, health
+from kit.health_checks import HTTP, weights
+from kit.traffic import CLEANUP, HANDLER, Traffic, fetch, set_up_network
 from netconf import real, server, servers, stays, wait_for
-from test_health_traffic import HTTP, weights
-from test_traffic import CLEANUP, HANDLER, Traffic, fetch, set_up_network
 from verdict import Verdict, wait_until_well
 from webs import Web, is_up
 

@@ -7,8 +7,8 @@ import pytest
 
 from cli import follow_advice, noria
 from health import health
+from kit.traffic import fetch
 from netconf import real, server, servers, wait_for
-from test_traffic import fetch
 from webs import fixture_webs  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.kernel

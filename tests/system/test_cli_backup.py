@@ -7,17 +7,12 @@ import pytest
 from cli import Terminal, noria
 from daemon import BUILD, Daemon
 from faults import steps_traced
+from kit.commands import do
+from kit.snmp import VIRTUAL, wait_for_snmp, walk
+from kit.snmp_users import AUTH, reads
+from kit.ssh import connect, keygen
 from netconf import wait_for
-from test_snmp import VIRTUAL, wait_for_snmp, walk
-from test_snmp_users import AUTH, reads
-from test_ssh import connect, keygen
 from users import Users
-
-
-def do(daemon, line, *more, **options):
-    done = noria(daemon, *line.split(), *more, **options)
-    assert done.status == 0, done.err
-    return done.out
 
 
 def seen_by_clients(daemon):

@@ -6,8 +6,8 @@ import re
 import pytest
 
 from cli import Terminal, noria
+from kit.steering import order_of, sum_of
 from netconf import real, server, servers, wait_for
-from test_steering import order_of, sum_of
 
 ONE, TWO = "10.0.0.1", "10.0.0.2"
 REAL = ("call", "virtual-server", "web", "real-server", ONE, "80")

@@ -10,8 +10,8 @@ import pytest
 
 from cli import NORIA, Terminal, noria
 from daemon import BUILD, SOURCE, YANG_DIRS, nacm
+from kit.ssh import keygen
 from netconf import server, servers, wait_for
-from test_ssh import keygen
 
 WEB = ["virtual-server", "web"]
 

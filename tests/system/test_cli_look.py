@@ -11,8 +11,8 @@ import pytest
 from cli import COLOUR, Terminal, in_terminal, noria, width
 from daemon import free_port, nacm
 from health import QUICK, Listener, check, health
+from kit.ssh import keygen
 from netconf import AGENT, real, server, servers, wait_for
-from test_ssh import keygen
 
 WIDE = "倉庫 dépôt"
 

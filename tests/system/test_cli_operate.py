@@ -5,8 +5,8 @@ import re
 import pytest
 
 from cli import Terminal, advice_of, follow_advice, noria
+from kit.steering import act, order_of, sum_of
 from netconf import real, server, servers, wait_for
-from test_steering import act, order_of, sum_of
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

@@ -7,9 +7,9 @@ import subprocess
 import pytest
 
 from cli import in_terminal, noria
+from kit.steering import act
+from kit.traffic import Traffic, fixture_network  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
-from test_steering import act
-from test_traffic import Traffic, fixture_network  # noqa: F401 - a fixture
 
 VIRTUAL, ELSEWHERE = "127.0.0.80", "192.0.2.80"
 

@@ -7,7 +7,7 @@ import tarfile
 import pytest
 
 from cli import noria
-from test_access import HASH
+from kit.access import HASH
 
 COMMUNITY, OLD, SHORT = "hidden-community", "hidden-until-now", "q"
 AUTHENTICATION, PRIVACY, LOGIN = ":".join(["a7"] * 32), ":".join(["5e"] * 16), "hidden-login"

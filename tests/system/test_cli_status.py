@@ -7,9 +7,9 @@ import pytest
 from cli import in_terminal, noria
 from daemon import free_port
 from health import QUICK, Listener, check, health
+from kit.metrics import settings
 from netconf import real, server, servers, wait_for
 from status_page import TOKEN, page
-from test_metrics import settings
 from verdict import Verdict, wait_until_well
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]

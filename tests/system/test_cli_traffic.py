@@ -6,8 +6,8 @@ import socket
 import pytest
 
 from cli import noria
+from kit.connections import WEB, fixture_busy  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
-from test_connections import WEB, fixture_busy  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.kernel
 

@@ -7,10 +7,11 @@ import pytest
 
 from cli import Terminal, follow_advice, noria
 from daemon import BUILD, Daemon
+from kit.commands import do, refused
+from kit.snmp import wait_for_snmp
+from kit.snmp_users import AUTH, PRIVACY, reads
+from kit.ssh import connect
 from netconf import RpcError, server, servers
-from test_snmp import wait_for_snmp
-from test_snmp_users import AUTH, PRIVACY, reads
-from test_ssh import connect
 from users import Users
 
 
@@ -29,18 +30,6 @@ def fixture_daemon(shared):
     do(daemon, "load --replace -", text=first)
     do(daemon, "commit")
     return daemon
-
-
-def do(daemon, line, *more, **options):
-    done = noria(daemon, *line.split(), *more, **options)
-    assert done.status == 0, done.err
-    return done.out
-
-
-def refused(daemon, line, *more, **options):
-    done = noria(daemon, *line.split(), *more, **options)
-    assert done.status == 1, done.out
-    return done.err
 
 
 def test_cli_takes_other_spellings_and_shows_units(daemon):

@@ -8,33 +8,9 @@ import pytest
 
 from cli import noria
 from cluster import CLUSTER, FENCE, Cluster, dummy, look, status
+from kit.clusters import alarms
+from kit.notifications import Subscriber
 from netconf import wait_for
-from test_notifications import Subscriber
-
-LIST = "alarms/alarm-list/alarm"
-
-
-def alarms(daemon):
-    """Types of the alarms of the cluster that are active, and the names of what they are of."""
-    leaves = ("alarm-type-id", "resource", "is-cleared")
-    with daemon.session() as session:
-        rows = zip(*[session.get(f"{LIST}/{leaf}") for leaf in leaves])
-    return {(kind.split(":cluster-")[-1], (resource.split("'") + ["", ""])[1])
-            for kind, resource, cleared in rows if cleared == "false"}
-
-
-def text_of(daemon, type_):
-    """What an alarm says that is active. The text is read last: the alarm may just be raised."""
-    with daemon.session() as session:
-        rows = zip(*[session.get(f"{LIST}/{leaf}")
-                     for leaf in ("alarm-type-id", "is-cleared", "alarm-text")])
-    return "".join(text for kind, cleared, text in rows
-                   if kind.endswith(f":{type_}") and cleared == "false")
-
-
-def drift(daemon):
-    """What the alarm says of differences between the cluster and the configuration."""
-    return text_of(daemon, "drift")
 
 
 @pytest.fixture(name="cluster", scope="module")

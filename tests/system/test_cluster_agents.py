@@ -1,11 +1,9 @@
 """Noria in a cluster: resource agents of pacemaker and Heartbeat that own what Noria does."""
 
 import os
-import pathlib
 import shutil
 import socket
 import subprocess
-import tempfile
 import time
 import uuid
 
@@ -13,27 +11,13 @@ import pytest
 
 from cli import noria
 from cluster import Cluster
+from kit.resource_agents import CLIENTS, fixture_agents, run  # noqa: F401 (a fixture)
 from netconf import SERVERS, wait_for
 from vrrp import instance, vrrp
 
-CLIENTS = pathlib.Path(__file__).parents[2] / "integrations/resource-agents"
 SERVER = ('<virtual-server><name>{}</name><address>10.9.0.1</address><port>{}</port>'
           "<enabled>false</enabled></virtual-server>")
 SERVE, STAND_BY = ["serve"] * 2, ["stand-by"] * 2
-
-
-@pytest.fixture(name="agents")
-def fixture_agents():
-    """The folder resource.d with these agents, not an installation's; all may read it."""
-    with tempfile.TemporaryDirectory() as top:
-        folder = pathlib.Path(top) / "resource.d"
-        shutil.copytree("/usr/lib/ocf/resource.d", folder, symlinks=True,
-                        ignore=shutil.ignore_patterns("noria"))
-        (folder / "noria").mkdir()
-        for name in ("virtual-server", "vrrp", "volume"):
-            shutil.copy(CLIENTS / "agent.py", folder / "noria" / name)
-        folder.parent.chmod(0o755)
-        yield folder
 
 
 def configure(daemon):
@@ -64,17 +48,6 @@ def ordered(daemon):
 
 def priority(daemon):
     return get(daemon, "vrrp/instance/order/priority")
-
-
-def run(agents, kind, action, daemon=None, prefix=(), **parameters):
-    """Do an action of an agent; return how it ended."""
-    environment = {"PATH": os.environ["PATH"], "OCF_ROOT": "/usr/lib/ocf",
-                   "HA_RSCTMP": str(agents.parent / "run"), "OCF_RESKEY_CRM_meta_timeout": "4000",
-                   **{f"OCF_RESKEY_{name}": value for name, value in parameters.items()}}
-    if daemon:
-        environment["OCF_RESKEY_socket"] = daemon.socket
-    return subprocess.run([*prefix, agents / "noria" / kind, action], env=environment, timeout=60,
-                          capture_output=True, text=True, check=False)
 
 
 @pytest.mark.parametrize("kind, parameters", [

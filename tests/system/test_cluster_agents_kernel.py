@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from test_cluster_agents import fixture_agents, run  # noqa: F401 # a fixture is found by its name
+from kit.resource_agents import fixture_agents, run  # noqa: F401 (a fixture)
 from netconf import SERVERS
 from volume import REMOVAL, VolumeNode
 

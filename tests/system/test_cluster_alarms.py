@@ -7,8 +7,8 @@ import time
 import pytest
 
 from cluster import CLUSTER, Cluster, dummy, look, order
+from kit.clusters import alarms, configure, resource
 from netconf import RpcError, wait_for
-from test_cluster import alarms
 
 
 @pytest.fixture(name="cluster", scope="module")
@@ -22,16 +22,6 @@ def fixture_agent(cluster, daemon_factory):
     daemon = daemon_factory(prefix=cluster.nodes[0].prefix)
     wait_for(lambda: look(daemon, "resource", "theirs", "state") == "started", "the state")
     return daemon
-
-
-def configure(daemon, content):
-    with daemon.session() as session:
-        session.set(f'<cluster xmlns="{CLUSTER}">{content}</cluster>')
-
-
-def resource(name, content=""):
-    return (f"<resource><name>{name}</name><provider>pacemaker</provider><type>Dummy</type>"
-            f"{content}</resource>")
 
 
 WRONG = (

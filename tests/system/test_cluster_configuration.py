@@ -10,8 +10,8 @@ import pytest
 from cli import noria
 from cluster import CLUSTER, Cluster, advised, dummy, look, order
 from daemon import SOURCE
+from kit.clusters import drift, pair
 from netconf import RpcError, wait_for
-from test_cluster import drift
 
 # What others have configured beside resources.
 THEIRS = """<configuration><crm_config><cluster_property_set id="options">
@@ -70,10 +70,6 @@ def cib(cluster, path):
 def resource(name, content="", operation=None):
     attribute = f' nc:operation="{operation}"' if operation else ""
     return f"<resource{attribute}><name>{name}</name>{content}</resource>"
-
-
-def pair(list_, name, value):
-    return f"<{list_}><name>{name}</name><value>{value}</value></{list_}>"
 
 
 def agent_of(content=""):

@@ -6,10 +6,8 @@ import subprocess
 import pytest
 
 from cluster import CLUSTER, Cluster, look
+from kit.clusters import alarms, kill, nodes
 from netconf import RpcError, wait_for
-from test_cluster import alarms
-from test_cluster_nodes import nodes
-from test_cluster_quorum import kill
 
 SERVER = "10.98.0.254"
 DEVICE = f"<quorum><device><host>{SERVER}</host><tls>off</tls></device></quorum>"

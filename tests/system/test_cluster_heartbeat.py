@@ -7,8 +7,8 @@ import pytest
 
 from cluster import CLUSTER, COROSYNC, NODE, look, order, status
 from heartbeat import HeartbeatCluster, names
+from kit.clusters import alarms, text_of
 from netconf import RpcError, wait_for
-from test_cluster import alarms, text_of
 
 ALL = ["mail", "web"]
 

@@ -9,21 +9,12 @@ import pytest
 
 from cli import advice_of, follow_advice, noria
 from cluster import CLUSTER, COROSYNC, NODE, Cluster, advised, look
+from kit.clusters import drift, nodes
 from machine import hanging
 from netconf import RpcError, item, items, wait_for
-from test_cluster import drift
 from verdict import Verdict
 
 KEY = base64.b64encode(bytes(range(128))).decode()
-
-
-def nodes(count, more=""):
-    """Nodes with two links each."""
-    text = "".join(
-        f"<node><name>node-{number}</name><id>{number}</id>" + "".join(
-            f"<link><number>{link}</number><address>10.98.{link}.{number}</address></link>"
-            for link in (0, 1)) + "</node>" for number in range(1, count + 1))
-    return f'<cluster xmlns="{CLUSTER}"><name>shop</name>{more}{text}</cluster>'
 
 
 def change_key(cluster, agents):

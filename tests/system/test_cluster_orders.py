@@ -10,9 +10,9 @@ import pytest
 from cli import noria
 from cluster import CLUSTER, FENCE, Cluster, advised, dummy, look, order
 from daemon import AGENT, PERMIT_ADMIN
+from kit.access import USERS
 from manual import command_lines, fill_in
 from netconf import RpcError, wait_for
-from test_access import USERS
 from verdict import Verdict
 
 # Anywhere but on the second node it does not start.

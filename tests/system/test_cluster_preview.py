@@ -6,8 +6,8 @@ import pytest
 
 from cli import CACHE, Terminal, in_terminal, noria
 from cluster import Cluster, look
+from kit.ansible_modules import Node, Terms, configuration
 from netconf import wait_for
-from test_ansible_config import Node, Terms, configuration
 
 AGENTS = "/usr/lib/ocf/resource.d"
 DUMMY = "provider pacemaker type Dummy"

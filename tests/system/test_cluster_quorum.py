@@ -1,22 +1,15 @@
 """Three nodes of a real cluster that lose each other."""
 
 import re
-import signal
 
 import pytest
 
 from cluster import CLUSTER, FENCE, Cluster, dummy, look, order
+from kit.clusters import alarms, kill
 from netconf import RpcError, wait_for
-from test_cluster import alarms
 
 # Where the resources run as long as they can.
 PLACES = {"web": "node-3", "mail": "node-1"}
-
-
-def kill(node):
-    """What a device for fencing does to a node: nothing of the cluster runs there any more."""
-    for word in ("pacemaker", "corosync"):
-        node.signal(signal.SIGKILL, word)
 
 
 @pytest.fixture(name="cluster", scope="module")

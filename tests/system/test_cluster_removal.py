@@ -7,9 +7,8 @@ import threading
 import pytest
 
 from cluster import CLUSTER, Cluster, look
+from kit.clusters import configure, pair
 from netconf import RpcError, item, items, wait_for
-from test_cluster_alarms import configure
-from test_cluster_configuration import pair
 
 # A service is a file. Like a mount, it cannot stop while its user runs.
 AGENT = """#!/bin/sh

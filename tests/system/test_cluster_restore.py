@@ -10,9 +10,8 @@ from cli import noria
 from cluster import Cluster, look
 from group_engines import MachineMember, group_on
 from group_sync import in_sync
+from kit.clusters import drift, nodes
 from netconf import stays, wait_for
-from test_cluster import drift
-from test_cluster_nodes import nodes
 
 PAIR = "<without-fencing>true</without-fencing><quorum><two-node>true</two-node></quorum>"
 WHOLE = nodes(2, f"{PAIR}<option><name>stonith-enabled</name><value>false</value></option>"

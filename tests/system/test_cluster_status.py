@@ -9,11 +9,10 @@ import pytest
 from cli import noria
 from cluster import Cluster, look, order
 from heartbeat import HeartbeatCluster
+from kit.clusters import configure, nodes, removed, resource
+from kit.heartbeat_files import configuration
 from machine import hanging
 from netconf import wait_for
-from test_cluster_alarms import configure, resource
-from test_cluster_heartbeat_files import configuration
-from test_cluster_nodes import nodes
 from verdict import Verdict
 from write_back import holds_with_defaults
 
@@ -51,15 +50,6 @@ def alarms_so_far(agent):
         rows = zip(session.get("alarms/alarm-list/alarm/alarm-type-id"),
                    session.get("alarms/alarm-list/alarm/resource"))
     return [kind for kind, path in rows if "cluster" in path]
-
-
-@contextlib.contextmanager
-def removed(node, path):
-    node.run("mount", "--bind", "/dev/null", path)
-    try:
-        yield
-    finally:
-        node.run("umount", "--lazy", path)
 
 
 @contextlib.contextmanager

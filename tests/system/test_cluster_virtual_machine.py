@@ -13,8 +13,8 @@ import pytest
 from cluster import CLUSTER, MOUNTS, Cluster, Node, look, order
 from daemon import SOURCE
 from health import HASTY, check, checked, wait_state
+from kit.notifications import Subscriber
 from netconf import real, wait_for
-from test_notifications import Subscriber
 
 pytestmark = pytest.mark.release("virtual_machine")
 

@@ -7,8 +7,9 @@ import subprocess
 import pytest
 
 from cli import NORIA, environment, noria
-from compute import COMPUTE, Pool, action, node, rows
+from compute import COMPUTE, Pool, node, rows
 from daemon import AGENT, PERMIT_ADMIN, USER, make_user
+from kit.slurm import alarms, order
 from netconf import RpcError, stays, wait_for
 
 
@@ -30,20 +31,6 @@ def fixture_agent(pool, daemon_factory):
     wait_for(lambda: all(row.get("state") == "idle" and not row["flag"]
                          for row in rows(agent, "node").values()), "the nodes to be idle")
     return agent
-
-
-def order(agent, kind, name, verb, content=""):
-    with agent.session() as session:
-        return session.rpc(action(kind, name, verb, content))
-
-
-def alarms(agent):
-    """Types of the pool's active alarms, with the names of what they are of."""
-    leaves = ("alarm-type-id", "resource", "is-cleared")
-    with agent.session() as session:
-        found = zip(*[session.get(f"alarms/alarm-list/alarm/{leaf}") for leaf in leaves])
-    return {(kind.split(":compute-")[-1], (resource.split("'") + ["", ""])[1])
-            for kind, resource, cleared in found if cleared == "false" and ":compute-" in kind}
 
 
 def test_a_pool_that_is_configured_runs_jobs(pool, agent):

@@ -8,9 +8,8 @@ import subprocess
 import pytest
 
 from compute import SETTINGS, Pool, node, rows
+from kit.slurm import alarms, commit, order
 from netconf import RpcError, wait_for
-from test_compute import alarms, order
-from test_compute_files import commit
 
 HEAD = "ClusterName=lab\nSlurmctldHost=head1(10.77.0.201)\n"
 NODES = "NodeName=n[1-4] NodeAddr=10.77.0.[1-4]\n"

@@ -3,8 +3,8 @@
 import shutil
 
 from compute import SETTINGS, Pool
+from kit.slurm import commit
 from netconf import stays, wait_for
-from test_compute_files import commit
 
 
 def run_job(pool, *options):

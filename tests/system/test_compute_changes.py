@@ -9,10 +9,9 @@ import pytest
 from cli import noria
 from compute import COMPUTE, SETTINGS, Pool, node
 from daemon import Daemon
+from kit.slurm import commit, order
 from machine import hanging
 from netconf import RpcError, item, items, wait_for
-from test_compute import order
-from test_compute_files import commit
 from write_back import holds_with_defaults
 
 TWO = "<node><name>n[1-2]</name><address>10.77.0.[1-2]</address><cpus>2</cpus></node>"

@@ -8,9 +8,8 @@ import pytest
 from cli import noria
 from compute import COMPUTE, Pool, action, node, rows
 from health import HASTY, check, health
+from kit.steering import drain, hosts, order_of, sum_of
 from netconf import real, server, servers, stays, wait_for
-from test_host_orders import drain, hosts
-from test_steering import order_of, sum_of
 
 PORT = 9999
 ADDRESSES = [f"10.77.0.{i}" for i in (1, 2)]

@@ -14,10 +14,9 @@ import pytest
 from cli import Terminal, noria
 from compute import COMPUTE, SETTINGS, Pool, action, node, rows
 from faults import steps_traced
+from kit.slurm import alarms, commit
+from kit.steering import hosts
 from netconf import RpcError, item, items, stays, wait_for
-from test_compute import alarms
-from test_compute_files import commit
-from test_host_orders import hosts
 
 
 @pytest.fixture(name="pool")

@@ -7,11 +7,11 @@ import re
 import pytest
 
 from compute import Pool, node
+from kit.metrics import scrape, settings
+from kit.snmp import NORIA, walk
 from munin import Node
 from netconf import wait_for
 from status_page import TOKEN, Words, page
-from test_metrics import scrape, settings
-from test_snmp import NORIA, walk
 
 NODE, PARTITION = f"{NORIA}.11.2.1", f"{NORIA}.11.3.1"
 TRUE, FALSE = "1", "2"

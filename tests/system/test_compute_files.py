@@ -9,8 +9,8 @@ import pytest
 
 from cli import noria
 from compute import COMPUTE, SETTINGS, Pool, rows
+from kit.slurm import alarms, commit
 from netconf import RpcError, wait_for
-from test_compute import alarms
 
 OTHERS = """# made by hand
 ClusterName=lab
@@ -35,14 +35,6 @@ def adopted(agent):
     done = subprocess.run(agent.command("--adopt"), check=False, capture_output=True, text=True,
                           timeout=60)
     return done.stdout, done.stderr
-
-
-def commit(agent, configuration):
-    with agent.session() as session:
-        try:
-            session.set(configuration)
-        finally:
-            session.rpc("<discard-changes/>")
 
 
 def test_a_file_is_adopted_and_what_has_no_node_stays(pool, daemon_factory):

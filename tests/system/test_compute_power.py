@@ -3,8 +3,8 @@
 import pytest
 
 from compute import SETTINGS, Pool, node, rows
+from kit.slurm import alarms, order
 from netconf import RpcError, wait_for
-from test_compute import alarms, order
 
 # A node is rebooted, or goes off and on, as its slurmd does. On a busy machine slurmd may give up.
 OFF = "kill -9 $(cat /run/slurmd.pid)"

@@ -7,11 +7,10 @@ import pytest
 
 from compute import SETTINGS, Pool, node
 from daemon import SOURCE
+from kit.clusters import removed
+from kit.slurm import commit, order
 from machine import hanging
 from netconf import wait_for
-from test_cluster_status import removed
-from test_compute import order
-from test_compute_files import commit
 from verdict import Verdict
 
 ALONE = "<partition><name>alone</name><nodes>n1</nodes></partition>"

@@ -2,8 +2,6 @@
 
 import re
 import socket
-import subprocess
-import threading
 import time
 
 import pytest
@@ -11,44 +9,20 @@ import pytest
 import agentx_master as agentx
 from daemon import AGENT, nacm
 from director import director, directors, run
+from kit.connections import OTHER, WEB, fixture_busy  # noqa: F401 (a fixture)
+from kit.snmp import (COMMIT_FAILED, DIRECTOR, NO_ACCESS, NO_CREATION, UNDO_FAILED, VIRTUAL,
+                      WRONG_VALUE, behind, send, snmp, walk)
 from netconf import RpcError, SERVERS, real, server, servers, wait_for
 from snmp_packet import integer
-from test_snmp import VIRTUAL, snmp, walk
-from test_snmp_set import (COMMIT_FAILED, NO_ACCESS, NO_CREATION, UNDO_FAILED, WRONG_VALUE, behind,
-                           send)
-from test_snmp_tables import DIRECTOR
 
 pytestmark = pytest.mark.kernel
 
 OPERATIONS = "urn:noria:yang:noria-ipvs"
-WEB, OTHER = ("198.51.100.80", 80), ("198.51.100.81", 80)
 
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
     return daemon_factory()
-
-
-@pytest.fixture(name="busy")
-def fixture_busy(ipvs, daemon):
-    """A session, and three open connections through the virtual server web, one through other."""
-    for address, _ in (WEB, OTHER):
-        subprocess.run(["ip", "address", "add", f"{address}/32", "dev", "lo"], check=True)
-    listener = socket.create_server(("127.0.0.1", 8080))
-    accepted = []
-    threading.Thread(target=lambda: [accepted.append(listener.accept()) for _ in range(4)],
-                     daemon=True).start()
-    with daemon.session() as session:
-        session.set(servers(server("web", real("127.0.0.1", 8080), *WEB)
-                            + server("other", real("127.0.0.1", 8080), *OTHER)
-                            + server("mark", mark=7)))
-        opened = [socket.create_connection(where, 10) for where in (WEB, WEB, WEB, OTHER)]
-        wait_for(lambda: len(accepted) == 4, "the connections")
-        yield session
-    for connection in opened + [connection for connection, _ in accepted] + [listener]:
-        connection.close()
-    for address, _ in (WEB, OTHER):
-        subprocess.run(["ip", "address", "del", f"{address}/32", "dev", "lo"], check=True)
 
 
 def show(session, filter_="", state="ESTABLISHED"):

@@ -12,7 +12,7 @@ import sys
 import pytest
 
 from daemon import BUILD, SOURCE
-from test_twin import fixture_folder  # noqa: F401 (a fixture)
+from kit.twin import fixture_folder  # noqa: F401 (a fixture)
 
 TWIN = SOURCE / "tests" / "twin"
 

@@ -5,9 +5,9 @@ import pytest
 from deploy import expect, read, run, sorry, tags
 from group import Network
 from group_sync import in_sync
+from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
+                          install)
 from netconf import RpcError, real, server, servers
-from test_group_upgrade import fixture_pair  # noqa: F401 (a fixture)
-from test_group_upgrade import LAST, OWN_SYSTEM, THIS_TREE, install
 from users import Users
 from verdict import Verdict
 

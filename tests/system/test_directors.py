@@ -8,8 +8,8 @@ import pytest
 
 from cli import advice_of, follow_advice
 from director import director, directors, of, run
+from kit.steering import judge, verdict
 from netconf import RpcError, real, server, servers, wait_for
-from test_steering import judge, verdict
 
 pytestmark = pytest.mark.kernel
 

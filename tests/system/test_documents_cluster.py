@@ -5,8 +5,8 @@ import pytest
 import manual
 from cli import noria
 from cluster import FENCE, Cluster, dummy, look
+from kit.manual_examples import VALIDATE, send_example
 from netconf import wait_for
-from test_documents_netconf import VALIDATE, send_example
 
 
 @pytest.fixture(name="node", scope="module")

@@ -6,10 +6,10 @@ import subprocess
 import pytest
 
 import manual
-from daemon import BUILD, SOURCE, YANG_DIRS
+from daemon import BUILD, YANG_DIRS
+from kit.manual_examples import EXAMPLES, VALIDATE, send_example
 from netconf import wait_for
 
-EXAMPLES = SOURCE / "examples" / "netconf"
 BUILDS_ON = {"health-check.xml": ["virtual-server.xml"], "member-value.xml": ["vrrp.xml"],
              "cluster-resources.xml": ["cluster.xml"]}
 # <validate> asks the engines, which want disks or a running cluster for these. Here only the model
@@ -17,14 +17,6 @@ BUILDS_ON = {"health-check.xml": ["virtual-server.xml"], "member-value.xml": ["v
 MODEL_ONLY = ("storage.xml", "volume.xml", "cluster-resources.xml")
 AS_NODE_1 = ["unshare", "--net", "--uts", "sh", "-ec", "hostname node-1; ip link set lo up; "
              'ip address add 10.0.0.1 dev lo; ip address add 10.0.1.1 dev lo; exec "$@"', "sh"]
-VALIDATE = "<validate><source><candidate/></source></validate>"
-
-
-def send_example(session, name):
-    before = session.data("candidate")
-    payload = (EXAMPLES / name).read_text().replace("YOUR-KEY", "A" * 172)
-    session.rpc(f"<edit-config><target><candidate/></target>{payload}</edit-config>")
-    assert session.data("candidate") != before
 
 
 @pytest.mark.parametrize("name", sorted(file.name for file in EXAMPLES.glob("*.xml")))

@@ -12,8 +12,8 @@ import pytest
 import manual
 from daemon import SOURCE
 from group import Member, Network
+from kit.ssh import keygen
 from netconf import wait_for
-from test_ssh import keygen
 from vrrp import Node
 
 PAGE = "docs/pair-by-netconf.md"

@@ -9,7 +9,7 @@ import pytest
 import manual
 from cli import noria
 from daemon import BUILD, SOURCE
-from test_import import run as run_import
+from kit.importer import run as run_import
 
 REFERENCE = SOURCE / "docs" / "reference"
 

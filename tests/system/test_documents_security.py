@@ -10,9 +10,9 @@ import subprocess
 import pytest
 
 from daemon import SANITIZED, SOURCE
+from kit.pairs import ADDRESS, directors, instance
 from netconf import stays, wait_for
 from processes import status_of
-from test_readiness import ADDRESS, directors, instance
 
 PAGE = (SOURCE / "docs" / "security.md").read_text()
 CAP_NET_ADMIN, CAP_NET_RAW = 12, 13

@@ -7,10 +7,11 @@ import subprocess
 
 import pytest
 
+from director import director, directors
+from kit.alarms import alarms
+from kit.ipvs import table
+from kit.steering import act
 from netconf import real, server, servers, wait_for
-from test_directors import director, directors
-from test_ipvs import table
-from test_steering import act
 
 pytestmark = pytest.mark.kernel
 
@@ -51,14 +52,6 @@ def interval(seconds):
 def compare_again(session):
     done = count(session, "comparisons")
     wait_for(lambda: count(session, "comparisons") >= done + 2, "another comparison")
-
-
-def alarms(session):
-    """[(type, is cleared, all texts)]"""
-    found = re.findall(r"<alarm>(.*?)</alarm>", session.data("get"), re.S)
-    return [(re.search(r"<alarm-type-id[^>]*>(?:\w|-)+:([^<]*)<", alarm).group(1),
-             "<is-cleared>true" in alarm, " ".join(re.findall(r"text>([^<]*)<", alarm)))
-            for alarm in found]
 
 
 def test_drift_is_repaired_and_told(compared, ipvs):

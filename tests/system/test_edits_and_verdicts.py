@@ -17,9 +17,9 @@ import pytest
 
 from director import director, directors, run
 from health import HEALTH
+from kit.ipvs import table
+from kit.steering import act
 from netconf import BASE, SERVERS, RpcError, item, items, servers, wait_for
-from test_ipvs import table
-from test_steering import act
 
 pytestmark = pytest.mark.kernel
 

@@ -1,121 +1,26 @@
 """The recipes for a pair of directors: the sync daemons, and the advice of 'noria diagnose'."""
 
-import contextlib
 import json
-import os
 import re
-import subprocess
 
 import pytest
 
-from bridge_hosts import REAL, add_host, remove_host
+from bridge_hosts import REAL
 from cli import noria
+from kit.failover import (KEEPING, commit, fixture_ask, host, inside,  # noqa: F401 (a fixture)
+                          runs_daemon, serving, wait_for_master)
+from kit.pairs import directors, instance as preferring_alpha
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import real, server, servers, stays, wait_for
-from test_readiness import directors, instance as preferring_alpha
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS, instance, run, vrrp
 
 pytestmark = pytest.mark.kernel
 
 NETWORK6 = "2001:db8:9::"
 
-ECHO = """
-import select, socket
-listener = socket.create_server(("", 80), backlog=64)
-watched = [listener]
-print(flush=True)
-while True:
-    for ready in select.select(watched, [], [])[0]:
-        try:
-            if ready is listener:
-                watched.append(listener.accept()[0])
-            elif not ready.send(ready.recv(64)):
-                watched.remove(ready)
-        except OSError:
-            watched.remove(ready)
-"""
-
-# 'connect SECONDS' makes eight connections, which stay busy. It and 'count' print how many work.
-# 'pause SECONDS' sets the time between their messages.
-CLIENTS = """
-import select, socket, sys
-def works(deed, *arguments):
-    try:
-        return bool(deed(*arguments))
-    except OSError:
-        return False
-def echo(client):
-    return client.send(b"?") and client.recv(1)
-def connect(seconds):
-    client = socket.create_connection((sys.argv[1], 80), seconds)
-    client.settimeout(30)
-    clients.append(client)
-clients, pause = [], 0.4
-while True:
-    asked = select.select([sys.stdin], [], [], pause)[0]
-    words = sys.stdin.readline().split() if asked else []
-    if words[:1] == ["pause"]:
-        pause = float(words[1])
-    if words[:1] == ["connect"]:
-        clients = []
-        for _ in range(8):
-            works(connect, float(words[1]))
-    clients = [client for client in clients if works(echo, client)]
-    if asked:
-        print(len(clients), flush=True)
-"""
-
-
-@contextlib.contextmanager
-def program(namespace, text, *arguments):
-    with subprocess.Popen(["ip", "netns", "exec", namespace, "/usr/bin/python3", "-Sc", text,
-                           *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                          text=True) as process:
-        try:
-            yield process
-        finally:
-            process.kill()
-
-
-@contextlib.contextmanager
-def serving(namespace, device="lo"):
-    """A real server with the virtual address: on its loopback for dr, on a tunnel for tun."""
-    run("ip", "netns", "exec", namespace, "sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1",
-        "net.ipv4.conf.all.arp_announce=2")
-    run("ip", "-n", namespace, "addr", "add", f"{ADDRESS}/32", "dev", device)
-    with program(namespace, ECHO) as process:
-        process.stdout.readline()
-        yield
-
-
-@contextlib.contextmanager
-def host(bridge, kind, address):
-    name = f"{kind}-{os.getpid()}"
-    add_host(bridge, name, address)
-    try:
-        yield name
-    finally:
-        remove_host(name)
-
-
-@pytest.fixture(name="ask")
-def fixture_ask(bridge):
-    with host(bridge, "client", "10.9.0.31") as name, program(name, CLIENTS, ADDRESS) as process:
-        def ask(line):
-            print(line, file=process.stdin, flush=True)
-            return int(process.stdout.readline())
-        yield ask
-
-
-KEEPING = "set vrrp instance web keep-connections eth0\n"
 # The settings that keep-connections stands for, without the parameters.
 DAEMONS = "".join(f"set director main sync-daemon {words}\n" for words in (
     "vrrp-instance web", "master interface eth0 sync-id 51", "backup interface eth0 sync-id 51"))
-
-
-def commit(node, *blocks):
-    done = noria(node.daemon, "configure", text="".join(blocks) + "commit\n")
-    assert done.status == 0, done
 
 
 def make_pair(nodes, *addresses, method="dr"):
@@ -130,16 +35,6 @@ def make_pair(nodes, *addresses, method="dr"):
     return pair
 
 
-def wait_for_master(master, backup):
-    wait_for(lambda: (master.state(), backup.state()) == ("master", "backup"), "the election",
-             pause=0.5)
-
-
-def inside(node):
-    """diagnose looks at the network in which it runs."""
-    return ["ip", "netns", "exec", node.name]
-
-
 def diagnose(node, what):
     done = noria(node.daemon, "diagnose", "--json", prefix=inside(node))
     return [line["what-to-do"] for line in json.loads(done.out) if line["looked-at"] == what]
@@ -150,10 +45,6 @@ def follow_advice(node, what):
     for command in advice.split("; "):
         name, *words = command.split()
         assert name == "noria" and noria(node.daemon, *words).status == 0, command
-
-
-def runs_daemon(node, role):
-    return f"{role} sync daemon" in run(*inside(node), "ipvsadm", "-L", "--daemon")
 
 
 BEGINS_AS_MASTER = "set vrrp instance web initial-state master\n"

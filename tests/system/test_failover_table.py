@@ -1,6 +1,5 @@
 """A standby gets the master's connection table: after its start, and at a planned move."""
 
-import contextlib
 import socket
 import struct
 
@@ -8,18 +7,16 @@ import pytest
 
 from bridge_hosts import REAL
 from cli import noria
+from kit.connection_sync import (ADDRESS6, CLIENT, INSTANCE, OTHER, WEB,  # noqa: F401 (a fixture)
+                                 fixture_waiting, read_counters)
+from kit.failover import KEEPING, commit, host, inside, runs_daemon
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
 from sync_table import (INACTIVE, SYNC_GROUP, count_connections, entered, fill_table,
                         list_connections, make_entry, peer_answers)
-from test_failover_recipes import KEEPING, commit, host, inside, runs_daemon
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS, run
 
 pytestmark = pytest.mark.kernel
-
-CLIENT, OTHER, ADDRESS6 = "10.9.0.31", "10.9.0.2", "2001:db8:9::1"
-INSTANCE = f"set vrrp instance web interface eth0 vrid 51 virtual-address {ADDRESS}/24\n"
-WEB = f"set virtual-server web address {ADDRESS}:80 real-server {REAL}:80\n"
 
 # No route leads to the real servers of UDP: a datagram only leaves its entries in the table.
 KINDS = WEB + "".join(f"set virtual-server {words}\n" for words in (
@@ -32,11 +29,6 @@ KINDS = WEB + "".join(f"set virtual-server {words}\n" for words in (
     "twin firewall-mark 9 real-server 192.0.2.3:8080",
     "mark6 firewall-mark 7 address-family ipv6 real-server [2001:db8:7::2]:0",
     *(f"{name} persistence" for name in ("udp", "all", "six", "mark", "port", "mark6"))))
-
-
-def read_counters(node):
-    """The templates, the active and the inactive connections of each real server."""
-    return run(*inside(node), "ipvsadm", "-Ln", "--persistent-conn").splitlines()[1:]
 
 
 @pytest.mark.sanitized
@@ -118,36 +110,6 @@ def test_failover_table_is_not_sent_without_end(nodes, bridge):
             peer.sendto(bad, SYNC_GROUP)
         assert gets_table(1)
         assert not all(gets_table(token) for token in range(2, 1000))
-
-
-class Waiting:
-    """Connections through nat, on which the client only waits."""
-
-    def __init__(self, stack, bridge):
-        self.stack, self.ends = stack, []
-        self.client = stack.enter_context(host(bridge, "client", CLIENT))
-        real = stack.enter_context(host(bridge, "real", REAL))
-        run("ip", "netns", "exec", real, "sh", "-ec", f"ip route add {CLIENT} via {ADDRESS}; "
-            "sysctl -qw net.ipv4.conf.all.accept_redirects=0 net.ipv4.conf.eth0.accept_redirects=0")
-        with entered(real):
-            self.listener = stack.enter_context(socket.create_server(("", 80)))
-        self.listener.settimeout(60)
-
-    def connect(self):
-        with entered(self.client):
-            client = self.stack.enter_context(socket.create_connection((ADDRESS, 80), 60))
-        self.ends.append((client, self.stack.enter_context(self.listener.accept()[0])))
-
-    def hear_the_server(self):
-        for client, server in self.ends:
-            server.send(b"!")
-            assert client.recv(1) == b"!"
-
-
-@pytest.fixture(name="waiting")
-def fixture_waiting(bridge):
-    with contextlib.ExitStack() as stack:
-        yield Waiting(stack, bridge)
 
 
 def test_failover_table_keeps_waiting_clients_through_each_planned_move(nodes, waiting):

@@ -10,11 +10,11 @@ import time
 
 import pytest
 
+from director import director, directors
 from health import check, health
+from kit.steering import act
+from kit.traffic import CLEANUP, set_up_network
 from netconf import real, server, servers, wait_for
-from test_directors import director, directors
-from test_steering import act
-from test_traffic import CLEANUP, set_up_network
 
 pytestmark = pytest.mark.kernel
 

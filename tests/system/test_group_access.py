@@ -3,8 +3,7 @@
 from daemon import AGENT, nacm
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import SERVERS, SYNC, edit, obey, server
-from test_group_conflicts import apart, configure
-from test_group_view import on_node
+from kit.device_groups import apart, configure, on_node
 
 SECRET = "s3cret" * 5
 RULES = nacm("<group><name>staff</name><user-name>lab</user-name></group>", f"""

@@ -8,10 +8,10 @@ import pytest
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group import Network
 from group_sync import SYNC, edit, in_sync, item, running, server, servers, weight
+from kit.snmp import REAL, run
 from netconf import wait_for
 from playbooks import fleet_player, host, player
 from restconf import ALL, HASH, JSON, PASSWORD, VS, settings
-from test_snmp import REAL, run
 
 SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
         "<port>161</port></listen><community><name>writer</name><write-as>admin</write-as>"

@@ -9,10 +9,9 @@ from cli import advice_of
 from cluster import CLUSTER, Cluster, look, order
 from group_engines import group_on
 from group_sync import SYNC, call, commit, edit, in_sync, item
+from kit.clusters import ADDRESSES, nodes, stop_cluster, wait_for_online
 from netconf import RpcError, wait_for
-from test_cluster_nodes import nodes
 
-ADDRESSES = ["10.98.0.1", "10.98.0.2", "10.98.0.3"]
 TRIAL = "<confirmed/><persist>trial</persist>"
 CANCEL = "<cancel-commit><persist-id>trial</persist-id></cancel-commit>"
 
@@ -48,21 +47,6 @@ def epoch(member):
 
 def ring(member):
     return re.search(r"Ring ID: +(\S+)", member.node.run("corosync-quorumtool", "-s"))[1]
-
-
-def wait_for_online(*members):
-    for member in members:
-        wait_for(lambda one=member: look(one, "coordinator") and all(
-            look(one, "node", other.name, "state") == "online" for other in members),
-                 "all nodes to be online", 60, pause=0.3)
-
-
-def stop_cluster(member):
-    member.node.signal(15, "pacemakerd")
-    wait_for(lambda: not member.node.pids("pacemaker"), "pacemaker to end", 60, pause=0.2)
-    member.node.run("corosync-cfgtool", "-H", "--force")
-    wait_for(lambda: look(member, "engine") == "none"
-             and "corosync.pid" not in member.node.run("ls", "/run"), "corosync to end", pause=0.2)
 
 
 @pytest.fixture(scope="module", name="members")

@@ -8,6 +8,7 @@ import pytest
 import cli
 from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import edit, in_sync, item, items, running, servers, sync_status, weight
+from kit.device_groups import apart, configure
 from netconf import wait_for
 from vrrp import Node
 
@@ -23,25 +24,6 @@ def fixture_pair(tmp_path_factory):
         for member in members:
             member.stop()
             Node(member.number, member).kill_keepalived()
-
-
-def configure(member, *lines):
-    member.do("configure", text="\n".join([*lines, "commit", ""]))
-
-
-def apart(pair, on_alpha, on_bravo):
-    """Each member commits while the other is down. Returns what 'conflicts' then prints."""
-    alpha, bravo = pair
-    in_sync(*pair)
-    bravo.stop()
-    configure(alpha, *on_alpha)
-    alpha.stop()
-    configure(bravo.start(), *on_bravo)
-    alpha.start()
-    for member in pair:
-        wait_for(lambda member=member: sync_status(member).findtext("conflicts") != "0",
-                 "conflicts", pause=0.2)
-    return alpha.noria("group", "conflicts").out
 
 
 def headings(shown):

@@ -8,10 +8,9 @@ import pytest
 
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import in_sync, running, servers
+from kit.device_groups import alarm, no_alarm, on_node, refusal
+from kit.group_orders import WEB
 from netconf import wait_for
-from test_group_members import refusal
-from test_group_orders import WEB
-from test_group_view import alarm, no_alarm, on_node
 
 
 def follow(member, text, begin="noria"):

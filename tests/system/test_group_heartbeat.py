@@ -11,8 +11,8 @@ from cluster import look
 from group_engines import group_on
 from group_sync import edit
 from heartbeat import HeartbeatCluster
+from kit.heartbeat_files import MANAGER, configuration
 from netconf import stays, wait_for
-from test_cluster_heartbeat_files import MANAGER, configuration
 
 DEADTIME = 3  # seconds
 DUMMY = "/usr/lib/ocf/resource.d/pacemaker/Dummy"

@@ -11,19 +11,10 @@ import pytest
 
 from group import GROUP, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import call, in_sync
+from kit.device_groups import FIRST, SECOND, links
+from kit.pairs import ADDRESS, directors, instance
+from kit.upgrades import history, meanwhile, request_until
 from netconf import wait_for
-from test_group_upgrade import history, meanwhile, request_until
-from test_readiness import ADDRESS, directors, instance
-
-FIRST, SECOND = ["192.0.2.1", "192.0.2.2"], ["198.51.100.1", "198.51.100.2"]
-
-
-def links(member):
-    """The addresses of each link by its number, as one member knows them."""
-    found = {}
-    for link in member.status().iterfind("member/link"):
-        found.setdefault(int(link.findtext("number")), []).append(link.findtext("address"))
-    return found
 
 
 def add(*addresses):

@@ -10,13 +10,8 @@ import subprocess
 import pytest
 
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
+from kit.device_groups import refusal
 from netconf import RpcError, wait_for
-
-
-def refusal(member, *arguments, status=1):
-    done = member.noria(*arguments)
-    assert done.status == status, done
-    return done.err
 
 
 def test_group_of_three_is_made_and_taken_apart(group_factory):

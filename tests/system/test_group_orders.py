@@ -7,11 +7,9 @@ import pytest
 from cli import NORIA
 from group import Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import in_sync
-from netconf import real, server, servers, stays, wait_for
+from kit.group_orders import ONE, PLACED, TWO, WEB, agree, give, orders
+from netconf import stays, wait_for
 from verdict import Verdict
-
-ONE, TWO, PLACED = "10.0.0.1", "10.0.0.2", "10.0.0.3"
-WEB = servers(server("web", real(ONE, 80) + real(TWO, 80), "192.0.2.100", 80))
 
 
 @pytest.fixture(name="pair", scope="module")
@@ -19,22 +17,6 @@ def fixture_pair(tmp_path_factory):
     """Two members with the same virtual server. Each test leaves them without orders."""
     with Network(tmp_path_factory.mktemp("group")) as network:
         yield network(2, configuration=WEB)
-
-
-def orders(member):
-    """The kind of order on each real server that has one."""
-    tree = member.read('<virtual-servers xmlns="urn:noria:yang:noria-virtual-server"/>')
-    return {each.findtext("address"): each.findtext("order/kind")
-            for each in tree.iter("real-server") if each.find("order") is not None}
-
-
-def give(member, address, *words):
-    return member.do("call", "virtual-server", "web", "real-server", address, "80", *words)
-
-
-def agree(members, expected):
-    wait_for(lambda: all(orders(member) == expected for member in members), f"{expected} on all",
-             pause=0.1)
 
 
 @pytest.mark.smoke

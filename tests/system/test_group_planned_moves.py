@@ -14,33 +14,14 @@ from daemon import PERMIT_ADMIN
 from faults import steps_traced
 from group import GROUP
 from group_sync import edit
+from kit.pairs import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
+from kit.planned_moves import is_back, leaf, share_proxies, wait_for_leaf
+from kit.snmp_traps import TRAPS, target
+from kit.snmp_users import agent
 from move_clients import CLIENTS, HAND_OVER, MAINTENANCE, RESTCONF_PORT, TAKE_BACK, by_netconf
 from netconf import AGENT, stays, wait_for
 from restconf import HASH, settings
-from test_readiness import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
-from test_snmp_notify import TRAPS, target
-from test_snmp_users import agent
 from vrrp import Node
-
-
-def leaf(member, path):
-    return member.status().findtext(path)
-
-
-def wait_for_leaf(member, path, value):
-    wait_for(lambda: leaf(member, path) == value, f"{path} to be {value}", pause=0.1)
-
-
-def share_proxies(alpha, bravo):
-    alpha.commit("delete virtual-server web real-server 127.0.0.1:80",
-                 *(f"set virtual-server web real-server {one.address}:80"
-                   for one in (alpha, bravo)))
-    bravo.wait_until("ready", alpha)
-
-
-def is_back(alpha):
-    return (leaf(alpha, "duty"), leaf(alpha, "move/state"), alpha.answerer()) == (
-        "in-service", "undone", "alpha")
 
 
 def patch_both(alpha, bravo, move):

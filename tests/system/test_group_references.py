@@ -4,9 +4,9 @@ import subprocess
 
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import call, in_sync
+from kit.pairs import ADDRESS, directors, instance, refusal
+from kit.snmp import AGENT_VERSION, run
 from netconf import wait_for
-from test_readiness import ADDRESS, directors, instance, refusal
-from test_snmp import AGENT_VERSION, run
 
 
 def commit(member, *lines):

@@ -10,9 +10,9 @@ from daemon import AGENT, nacm
 from group import GROUP, Network, fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import (SYNC, bare, call, commit, edit, in_sync, item, items, lose_journal,
                         no_server, obey, running, server, servers, weight)
+from kit.disks import Disk
+from kit.group_orders import agree
 from netconf import wait_for
-from test_group_orders import agree
-from test_resilience_state import Disk
 
 HOST = "198.51.100.11"
 LOCK = "<lock><target><running/></target></lock>"

@@ -1,12 +1,11 @@
 """Member values and placements: what they may name, and who may read and write them."""
 
-import socket
-
 import pytest
 
 from group_sync import SYNC, edit
+from kit.device_groups import value
+from kit.snmp import REAL, snmp, wait_for_snmp, walk
 from netconf import SERVERS
-from test_snmp import REAL, snmp, wait_for_snmp, walk
 from users import Users
 
 WEB = "/noria-virtual-server:virtual-servers/virtual-server[name='web']"
@@ -16,12 +15,6 @@ WEIGHT = f"{WEB}/real-server[address='10.0.0.1'][port='80']/weight"
 @pytest.fixture(name="users")
 def fixture_users(daemon_factory, tmp_path):
     return Users(daemon_factory, tmp_path)
-
-
-def value(path, text, member=None):
-    return f"""<group-sync xmlns="{SYNC}"><member-value><path>{path}</path>
-      <member>{member or socket.gethostname()}</member><value>{text}</value>
-    </member-value></group-sync>"""
 
 
 def rule(group, name, path, action):

@@ -10,6 +10,7 @@ from cli import advice_of, follow_advice
 from daemon import AGENT
 from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import SYNC, edit, in_sync, item, items
+from kit.device_groups import alarm, no_alarm, on_node
 from netconf import RpcError, wait_for
 from vrrp import Node, instance, vrrp
 
@@ -19,22 +20,8 @@ TOKEN = "correct-horse-battery-staple"
 TABLE = ".1.3.6.1.4.1.32473.1.1.14.1.1"
 
 
-def alarm(member, kind):
-    """The text of an active alarm."""
-    return wait_for(lambda: member.alarms().get(kind), f"{kind} on {member.name}", 90, 0.2)
-
-
-def no_alarm(member, kind):
-    wait_for(lambda: kind not in member.alarms(), f"{kind} to clear on {member.name}", pause=0.2)
-
-
 def seen(member, other, leaf):
     return member.status().findtext(f"member[name='{other.name}']/{leaf}")
-
-
-def on_node(member, *command):
-    return subprocess.run([*member.node.prefix, *command], check=True, capture_output=True,
-                          text=True, timeout=60).stdout
 
 
 @pytest.fixture(name="pair", scope="module")

@@ -6,24 +6,11 @@ import subprocess
 import pytest
 
 from cli import noria
+from kit.connections import connect
+from kit.traffic import fixture_network  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
-from test_traffic import fixture_network  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.kernel
-
-# Connects from many ports and stays connected; says how many were refused, and waits.
-CLIENTS = """
-import socket, sys
-clients = [socket.socket() for _ in range(int(sys.argv[1]))]
-print(sum(bool(client.connect_ex(("192.0.2.80", 80))) for client in clients), flush=True)
-sys.stdin.read()
-"""
-
-
-def connect(count=24):
-    return subprocess.Popen(["ip", "netns", "exec", "client", "/usr/bin/python3", "-Sc", CLIENTS,
-                             str(count)],
-                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
 
 @pytest.mark.parametrize("scheduler", ["sh", "mh"])

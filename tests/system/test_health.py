@@ -6,9 +6,9 @@ import resource
 import pytest
 
 from health import HASTY, QUICK, Datagrams, Listener, check, checked, health, status, wait_state
+from kit.notifications import Subscriber
+from kit.steering import quorum_lost, sum_of
 from netconf import RpcError, item, items, real, server, servers, wait_for
-from test_notifications import Subscriber
-from test_steering import quorum_lost, sum_of
 
 
 @pytest.fixture(name="daemon")

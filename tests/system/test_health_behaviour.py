@@ -7,9 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from health import QUICK, Listener, check, checked, health, status, wait_state
+from kit.notifications import Subscriber
+from kit.steering import act, sum_of
 from netconf import RpcError, real, server, servers, stays, wait_for
-from test_notifications import Subscriber
-from test_steering import act, sum_of
 
 
 @pytest.fixture(name="daemon")

@@ -1,13 +1,12 @@
 """Real servers that are watched by BFD, of which keepalived is one end."""
 
-import os
 import shutil
 import socket
-import subprocess
 
 import pytest
 
 from health import check, checked, status, wait_state
+from kit.bfd import WEB, fixture_neighbor_of  # noqa: F401 (a fixture)
 from netconf import real, stays, wait_for
 from vrrp import run
 
@@ -18,79 +17,11 @@ pytestmark = [pytest.mark.skipif(not shutil.which("keepalived"),
 RARE = "<warmup>0</warmup><delay-loop>60</delay-loop><timeout>8</timeout><retry>0</retry>"
 SESSION = ("<bfd><desired-min-tx-interval>50000</desired-min-tx-interval>"
            "<required-min-rx-interval>50000</required-min-rx-interval></bfd>")
-# Of this node, of the neighbor, and their length.
-WEB = {"4": ("10.77.0.1", "10.77.0.2", "24"), "6": ("fd77::1", "fd77::2", "64")}
-
-
-class Neighbor:
-    """A namespace at the other end of a cable, with keepalived in it; `address` and `port` are its
-    real server's."""
-
-    def __init__(self, folder, family):
-        ours, self.address, length = WEB[family]
-        self.name, self.port, self.process = f"bfd-{os.getpid()}", 80, None
-        run("ip", "netns", "add", self.name)
-        run("ip", "link", "add", "bfd0", "type", "veth", "peer", "name", "eth0", "netns", self.name)
-        nodad = ["nodad"] if family == "6" else []
-        run("ip", "address", "add", f"{ours}/{length}", "dev", "bfd0", *nodad)
-        run("ip", "link", "set", "bfd0", "up")
-        run("ip", "-n", self.name, "address", "add", f"{self.address}/{length}", "dev", "eth0", *nodad)
-        for link in ("lo", "eth0"):
-            run("ip", "-n", self.name, "link", "set", link, "up")
-        self.folder = folder
-        (folder / "keepalived.conf").write_text(f"""
-bfd_instance director {{ neighbor_ip {ours}
- source_ip {self.address}
- min_rx 50
- min_tx 50
- multiplier 3 }}
-vrrp_instance none {{ interface eth0
- virtual_router_id 9
- track_bfd {{ director }}
- virtual_ipaddress {{ 10.78.0.1/32 }} }}
-""")
-
-    def start(self):
-        pids = [f"-{option}{self.folder}/{option}.pid" for option in "prb"]
-        self.process = subprocess.Popen(
-            ["ip", "netns", "exec", self.name, "keepalived", "-n", "-P", "-l", "-D", "-f",
-             self.folder / "keepalived.conf", *pids],
-            stdout=open(self.folder / "log", "ab"), stderr=subprocess.STDOUT,
-            env={**os.environ, "TMPDIR": str(self.folder)})
-
-    def stop(self):
-        if self.process:
-            self.process.terminate()
-            self.process.wait(30)
-            self.process = None
-
-    def log(self):
-        return (self.folder / "log").read_text()
-
-    def link(self, state):
-        run("ip", "-n", self.name, "link", "set", "eth0", state)
-
-    def remove(self):
-        self.stop()
-        run("ip", "link", "delete", "bfd0")  # that of a namespace that is deleted goes later
-        run("ip", "netns", "delete", self.name)
 
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
     return daemon_factory(null="all")
-
-
-@pytest.fixture(name="neighbor_of")
-def fixture_neighbor_of(tmp_path):
-    made = []
-
-    def make(family):
-        made.append(Neighbor(tmp_path, family))
-        return made[-1]
-    yield make
-    for one in made:
-        one.remove()
 
 
 def watched(neighbor, kind=SESSION):

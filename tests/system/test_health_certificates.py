@@ -3,45 +3,17 @@
 import datetime
 import os
 import signal
-import ssl
 
 import pytest
 
 from daemon import free_port
 from health import QUICK, Listener, check, checked, request_head, status, wait_state
+from kit.health_checks import DAY, WARNING, Site
+from kit.metrics import scrape, settings
 from netconf import wait_for
 from processes import children
 from real_servers import make_certificates, renew_certificate, run
-from test_metrics import scrape, settings
 from verdict import Verdict
-
-DAY = 86400
-WARNING = "server-certificate-expires"
-
-
-class Site(Listener):
-    """An HTTPS server that gives session tickets."""
-
-    def __init__(self, tls):
-        self.tls, self.visits = tls, []
-        self.load()
-        super().__init__(self.visit)
-
-    def load(self):
-        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=self.tls / "ca.pem")
-        context.verify_mode, context.verify_flags = ssl.CERT_OPTIONAL, ssl.VERIFY_DEFAULT
-        context.load_cert_chain(self.tls / "server.pem", self.tls / "server.key")
-        self.context = context
-
-    def visit(self, connection):
-        with self.context.wrap_socket(connection, server_side=True) as secure:
-            if head := request_head(secure):
-                self.visits.append((head, secure.getpeercert(), secure.session_reused))
-                secure.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
-
-    def checked(self, more=""):
-        kind = f"<https><verify>true</verify><ca-file>{self.tls}/ca.pem</ca-file>{more}</https>"
-        return checked(QUICK + check("it", kind), self.real())
 
 
 @pytest.fixture(name="daemon")

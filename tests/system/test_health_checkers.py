@@ -7,6 +7,7 @@ import pytest
 
 from health import (HASTY, Datagrams, Listener, check, checked, health, set_check, status, wait_error,
                     wait_state)
+from kit.health_checks import DIALOGUE
 from netconf import RpcError, real, server, servers, stays, wait_for
 from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
@@ -20,10 +21,6 @@ def echo(banner=b"220 hello\r\n", answer=b"+PONG\r\n"):
         while connection.recv(100):
             connection.sendall(answer)
     return talk
-
-
-DIALOGUE = ("<tcp><step><number>1</number><expect>^220 .*\\r\\n</expect></step>"
-            "<step><number>2</number><send>PING\\r\\n</send><expect>^\\+PONG</expect></step></tcp>")
 
 
 def test_a_dialogue(session):

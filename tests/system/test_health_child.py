@@ -5,18 +5,12 @@ import signal
 
 import pytest
 
-from health import QUICK, Listener, check, checked, request_head, status, wait_state
+from health import QUICK, Listener, check, checked, status, wait_state
+from kit.health_checks import NAME, fine
 from netconf import wait_for
 from processes import assert_without_rights, children, hanging, status_of
 
 pytestmark = pytest.mark.confined
-
-NAME = "noria-checks"
-
-
-def fine(connection):
-    if request_head(connection):
-        connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
 
 
 @pytest.fixture(name="daemon")

@@ -6,8 +6,8 @@ import pytest
 
 from faults import steps_traced
 from health import QUICK, check, health
+from kit.steering import quorum_lost, sum_of
 from netconf import real, server, servers, wait_for
-from test_steering import quorum_lost, sum_of
 
 ONE = "10.0.0.1"
 

@@ -7,10 +7,10 @@ import pytest
 
 import real_servers
 from health import status, wait_state
+from kit.health_checks import DAY, WARNING, Site
+from kit.health_clients import ROWS, VERIFY, Pair
 from netconf import wait_for
 from real_servers import AUTHORITY, make_certificates, run
-from test_health_certificates import DAY, WARNING, Site
-from test_health_clients import ROWS, VERIFY, Pair
 from verdict import Verdict
 
 OWN = "<certificate-file>{tls}/client.pem</certificate-file><key-file>{tls}/client.key</key-file>"

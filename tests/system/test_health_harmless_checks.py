@@ -11,9 +11,9 @@ import databases
 import real_servers
 from databases import DIRECTOR, mariadb, output, psql, redis_cli, running_pgbouncer
 from health import QUICK, check, checked, status
+from kit.health_clients import ROWS as CLIENTS
 from netconf import real, wait_for
 from real_servers import PASSWORD, running
-from test_health_clients import ROWS as CLIENTS
 
 RUNS = 200
 POOL_MODES = ["session", "transaction", "statement"]

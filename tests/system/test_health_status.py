@@ -8,10 +8,9 @@ import pytest
 
 from cli import noria
 from health import HASTY, QUICK, Listener, check, checked, status, wait_state
+from kit.health_checks import DIALOGUE, NAME, fine
 from netconf import wait_for
 from processes import children, hanging
-from test_health_checkers import DIALOGUE
-from test_health_child import NAME, fine
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
 ALARMS = "alarms/alarm-list/alarm/alarm-type-id"

@@ -1,9 +1,6 @@
 """Health checks that steer a real kernel: requests through the virtual address."""
 
-import pathlib
-import re
 import signal
-import socket
 import subprocess
 import time
 
@@ -11,9 +8,10 @@ import pytest
 
 import real_servers
 from health import check, health
+from kit.health_checks import HTTP, weights
+from kit.traffic import Traffic, fetch
 from netconf import real, server, servers, stays, wait_for
 from nftables import inside
-from test_traffic import Traffic, fetch
 from webs import provide_webs
 
 pytestmark = pytest.mark.kernel
@@ -21,7 +19,6 @@ pytestmark = pytest.mark.kernel
 INTERVAL, TIMEOUT = 0.2, 3
 TIMES = (f"<delay-loop>{INTERVAL}</delay-loop><timeout>{TIMEOUT}</timeout><retry>0</retry>"
          "<warmup>0</warmup>")
-HTTP = check("page", "<http><url><path>/</path><regex>^web</regex></url></http>")
 MARGIN = 10  # the guest shares its processor with others; tools/bench says how soon it is
 
 
@@ -41,13 +38,6 @@ def fixture_webs(all_webs):
 @pytest.fixture(name="daemon")
 def fixture_daemon(ipvs, daemon_factory):
     return daemon_factory(null=True)
-
-
-def weights():
-    """{address of a real server: its weight in the kernel}"""
-    table = pathlib.Path("/proc/net/ip_vs").read_text()
-    return {socket.inet_ntoa(bytes.fromhex(address)): int(weight) for address, weight in
-            re.findall(r"-> (\w{8}):0050\s+\S+\s+(\d+)", table)}
 
 
 def until(wanted, seconds):

@@ -7,8 +7,8 @@ import pytest
 from cli import advice_of, follow_advice
 from director import director, directors, run
 from health import HASTY, check, health, status, wait_state
+from kit.traffic import CLEANUP, set_up_network
 from netconf import RpcError, real, server, servers, stays, wait_for
-from test_traffic import CLEANUP, set_up_network
 
 ADDRESS, ADDRESS6 = "192.0.2.80", "2001:db8:2::80"
 WAY = "<via>virtual-address</via>"

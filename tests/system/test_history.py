@@ -10,8 +10,8 @@ from ncclient.operations import RPCError
 from ncclient.xml_ import to_ele
 
 from daemon import SOURCE, nacm
+from kit.access import GROUPS, HASH, RULES
 from netconf import RpcError, item, items, wait_for
-from test_access import GROUPS, HASH, RULES
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

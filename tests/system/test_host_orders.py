@@ -1,19 +1,15 @@
 """Orders for a host: all real servers of an address at once, in all virtual servers."""
 
-import xml.etree.ElementTree as ElementTree
-
 import pytest
 
 from cli import noria
+from kit.alarms import AGES
+from kit.notifications import Subscriber
+from kit.steering import HOST, OTHER, act, drain, hosts, order_of, resume, sum_of
 from netconf import RpcError, real, server, servers, wait_for
-from test_notifications import Subscriber
-from test_status_events import AGES
-from test_steering import OPERATIONS, act, order_of, sum_of
 from verdict import Verdict
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
-
-HOST, OTHER = "10.0.0.1", "10.0.0.2"
 
 
 @pytest.fixture(name="daemon")
@@ -25,24 +21,6 @@ def fixture_daemon(daemon_factory):
             server(name, real(HOST, port) + real(OTHER, port), "192.0.2.1", port)
             for name, port in (("web", 80), ("mail", 25)))))
     return daemon
-
-
-def drain(session, address=HOST, more="<reason>new disk</reason>"):
-    session.rpc(f'<drain-host xmlns="{OPERATIONS}"><address>{address}</address>{more}</drain-host>')
-
-
-def resume(session, address=HOST):
-    session.rpc(f'<resume-host xmlns="{OPERATIONS}"><address>{address}</address></resume-host>')
-
-
-def hosts(session):
-    """The orders for hosts, by address."""
-    root = ElementTree.fromstring("<x>" + session.data(
-        "get", f'<filter><host-orders xmlns="{OPERATIONS}"/></filter>') + "</x>")
-    for element in root.iter():
-        element.tag = element.tag.split("}")[-1]
-    return {host.findtext("address"): {leaf.tag: leaf.text for leaf in host}
-            for host in root.iter("host")}
 
 
 def weights(session, address=HOST):

@@ -11,21 +11,14 @@ import tempfile
 import pytest
 
 from health import Listener, wait_state
+from kit.bfd import fixture_neighbor_of  # noqa: F401 (a fixture)
+from kit.importer import left
+from kit.keepalived_import import (ISOLATED, MARKED, checked, commit,  # noqa: F401 (fixtures)
+                                   committed, convert, exactly, fixture_agent, fixture_tell,
+                                   keepalived, router, running, take_told)
+from kit.mail import fixture_sendmail  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
-from test_health_bfd import fixture_neighbor_of  # noqa: F401 (a fixture)
-from test_import import left
-from test_import_commit import ISOLATED, checked, commit, committed, keepalived, router
-from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
-from test_import_scripts import convert, running, take_told
-from test_import_scripts import fixture_tell  # noqa: F401 (a fixture)
-from test_mail import fixture_sendmail  # noqa: F401 (a fixture)
 from verdict import Verdict
-
-
-def exactly(text, *options):
-    done = convert(text, *options)
-    assert (done.returncode, done.stderr) == (0, "")
-    return done.stdout
 
 
 def wait_for_end(agent):
@@ -256,11 +249,6 @@ def test_keepalived_gives_the_same_results(ipvs, checks, tmp_path):
         wait_for(lambda: all(server.accepted > 2 for server, _ in servers[:-3]), "check results")
         wait_for(lambda: {int(port) for port in re.findall(r"-r \S+:(\d+)", ipvs("-Sn"))}
                  == {server.port for server, passes in servers if passes}, "the table")
-
-
-MARKED = ("global_defs {;nftables_ipvs;};virtual_server_group g {;192.0.2.80 80;192.0.2.80 443;};"
-          + checked("TCP_CHECK {;warmup 4000;}").replace("192.0.2.80 80 {",
-                                                         "group g {;persistence_timeout 60"))
 
 
 def test_a_marked_group_commits_and_one_of_several_addresses_is_listed(agent):

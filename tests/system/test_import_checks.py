@@ -10,24 +10,14 @@ import pytest
 
 from daemon import BUILD, YANG_DIRS
 from health import Listener, wait_state
+from kit.importer import remarks, run
+from kit.keepalived_import import (MARKED, checked, committed, convert,  # noqa: F401 (a fixture)
+                                   exactly, fixture_agent, get, keywords, misc)
 from netconf import wait_for
-from test_import import left, remarks, run
-from test_import_behaviour import MARKED, exactly
-from test_import_commit import checked, committed
-from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
-from test_import_scripts import convert
 
 pytestmark = pytest.mark.smoke
 
 AT_ONCE = "protocol TCP;warmup 0;"
-
-
-def misc(command, more=""):
-    return f'MISC_CHECK {{;misc_path "{command}";{more};}}'
-
-
-def keywords(done):
-    return [line.split()[1] for line in left(done)]
 
 
 @pytest.fixture(name="note")
@@ -152,10 +142,6 @@ def test_a_service_is_left_to_its_first_virtual_server(agent, name):
     assert served(done.stdout) == expected
     with committed(agent, done.stdout) as session:
         assert sorted(session.get("virtual-servers/virtual-server/name")) == sorted(expected)
-
-
-def get(url, more="", kind="HTTP_GET"):
-    return checked(f"{kind} {{;{more};url {{;{url};}};}}")
 
 
 DIGEST = "path /;digest " + "0" * 32

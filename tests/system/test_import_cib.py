@@ -11,9 +11,8 @@ import pytest
 
 from cluster import Cluster, dummy, look
 from daemon import BUILD, SOURCE
+from kit.importer import SAME, leaves, left, lists, run
 from netconf import wait_for
-from test_import import SAME, left, lists, run
-from test_import_cluster import leaves
 
 pytestmark = pytest.mark.sanitized
 

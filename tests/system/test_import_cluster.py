@@ -6,13 +6,11 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from cluster import CLUSTER, look
+from cluster import look
 from daemon import BUILD, YANG_DIRS
 from heartbeat import HeartbeatCluster
+from kit.importer import DIFFERENT, SAME, SPACE, check, leaves, left, lists, run
 from netconf import wait_for
-from test_import import DIFFERENT, SAME, check, left, lists, run
-
-SPACE = f"{{{CLUSTER}}}"
 
 HOSTS = """127.0.0.1 localhost
 127.0.1.1 node-1
@@ -30,13 +28,6 @@ def run_here(format_, folder, name, *options, hosts=HOSTS):
          BUILD / "noria-import", "--yang-dirs", YANG_DIRS, *options, format_,
          folder / name],
         capture_output=True, text=True, timeout=60, check=False)
-
-
-def leaves(output, path):
-    """The values at a path: "group/member/name"."""
-    found = ElementTree.fromstring(output).findall("/".join(SPACE + part
-                                                            for part in path.split("/")))
-    return [leaf.text for leaf in found]
 
 
 def pairs(output, path):

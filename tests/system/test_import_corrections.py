@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from test_import import DIFFERENT, check, left, lists, run, without_space
+from kit.importer import DIFFERENT, check, left, lists, run, without_space
 
 # A namespace of its own, with the interfaces that the cases name.
 JUDGE = """ip link set lo up

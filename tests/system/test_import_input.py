@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from daemon import BUILD, SANITIZER_OPTIONS, YANG_DIRS
-from test_import import check, left, run, without_space
+from kit.importer import check, left, run, without_space
 
 pytestmark = pytest.mark.sanitized
 

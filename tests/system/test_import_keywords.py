@@ -8,7 +8,7 @@ import tempfile
 
 import pytest
 
-from test_import import run
+from kit.importer import run
 
 KEEPALIVED = pathlib.Path("/usr/share/man/man5/keepalived.conf.5.gz")
 LDIRECTORD = pathlib.Path("/usr/sbin/ldirectord")  # its manual page is in it

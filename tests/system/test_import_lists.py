@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from test_import import DIFFERENT, SAME, lists, run
+from kit.importer import DIFFERENT, SAME, lists, run
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

@@ -4,9 +4,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from test_import_checks import get, keywords, misc
-from test_import_commit import checked, router, script
-from test_import_scripts import convert
+from kit.keepalived_import import checked, convert, get, keywords, misc, router, script
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

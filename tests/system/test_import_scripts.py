@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import pathlib
 import re
 import shutil
 import subprocess
@@ -12,47 +11,11 @@ import pytest
 
 from daemon import BUILD, YANG_DIRS
 from health import Listener, wait_state
+from kit.importer import DIFFERENT, SAME, left, lists
+from kit.keepalived_import import (ISOLATED, TRACKS, checked, commit,  # noqa: F401 (fixtures)
+                                   committed, convert, fixture_agent, fixture_tell, keepalived,
+                                   router, running, script, take_told)
 from netconf import wait_for
-from test_import import DIFFERENT, SAME, left, lists, run
-from test_import_commit import ISOLATED, TRACKS, checked, commit, committed, keepalived, router
-from test_import_commit import fixture_agent, script  # noqa: F401 (a fixture)
-
-# It writes who it is and its further arguments to the file that its first argument names.
-TELL = '#!/bin/sh\nname=$1; shift\necho $(id -u) $(id -G) "$@" >"${0%/*}/told/$name"\n'
-
-
-@pytest.fixture(name="tell")
-def fixture_tell():
-    """A program that all users can run."""
-    with tempfile.TemporaryDirectory(dir="/tmp") as name:
-        folder = pathlib.Path(name)
-        folder.chmod(0o755)
-        (folder / "told").mkdir()
-        (folder / "told").chmod(0o1777)
-        (folder / "tell").write_text(TELL)
-        (folder / "tell").chmod(0o755)
-        yield folder / "tell"
-
-
-def take_told(tell, count):
-    """Waits for so many files, and removes them."""
-    def read():
-        found = {file.name: file.read_text() for file in (tell.parent / "told").iterdir()}
-        return len(found) == count and all(found.values()) and found
-    found = wait_for(read, f"{count} scripts to run", pause=0.2)
-    for name in found:
-        (tell.parent / "told" / name).unlink()
-    return found
-
-
-def convert(text, *options):
-    return run(*options, "keepalived", "-", text=text.replace(";", "\n"))
-
-
-def running(more=""):
-    """An instance that soon becomes master: the other interfaces have no carrier."""
-    return router(f"version 3;advert_int 0.1;{more}").replace("eth0", "live")
-
 
 USERS = {
     "one user": ("", "nobody", "nobody nogroup"),

@@ -4,7 +4,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from test_import import DIFFERENT, SAME, check, left, lists, run
+from kit.importer import DIFFERENT, SAME, check, left, lists, run
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

@@ -2,10 +2,10 @@
 
 import pytest
 
+from kit.importer import remarks, run
+from kit.keepalived_import import (assert_same, commit, fixture_agent,  # noqa: F401 (a fixture)
+                                   router, script)
 from netconf import RpcError
-from test_import import remarks, run
-from test_import_commit import assert_same, commit, router, script
-from test_import_commit import fixture_agent  # noqa: F401 (a fixture)
 from vrrp import instance, vrrp
 
 pytestmark = pytest.mark.smoke

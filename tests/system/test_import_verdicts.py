@@ -21,9 +21,9 @@ import pytest
 import real_servers
 from daemon import free_port
 from health import Datagrams, Listener, lines, request_head, status
+from kit.importer import DIFFERENT, lists, run
 from netconf import wait_for
 from real_servers import PASSWORD
-from test_import import DIFFERENT, lists, run
 
 pytestmark = pytest.mark.kernel
 

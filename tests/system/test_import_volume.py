@@ -8,7 +8,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from test_import import check, left, run
+from kit.importer import check, left, run
 
 SPACE = "{urn:noria:yang:noria-volume}"
 

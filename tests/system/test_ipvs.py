@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from cli import advice_of, follow_advice
+from kit.ipvs import DIRECTOR, table
 from netconf import RpcError, real, server, servers, wait_for
-from test_missing_engines import DIRECTOR
 
 pytestmark = pytest.mark.kernel
 
@@ -15,19 +15,6 @@ pytestmark = pytest.mark.kernel
 @pytest.fixture(name="daemon")
 def fixture_daemon(ipvs, daemon_factory):
     return daemon_factory(null=True)
-
-
-def table(ipvs):
-    """{(protocol, address:port): (scheduler and flags, {real server: (method, weight)})}"""
-    services, current = {}, None
-    for line in ipvs("-ln").splitlines()[3:]:
-        words = line.split()
-        if words[0] == "->":
-            current[1][words[1]] = (words[2], int(words[3]))
-        else:
-            current = (" ".join(words[2:]), {})
-            services[(words[0], words[1])] = current
-    return services
 
 
 WEB = server("web", "<scheduler>rr</scheduler>" + real("10.0.0.1", 8080, "<weight>3</weight>")

@@ -1,14 +1,12 @@
 """The kernel refuses in the middle of much, or the way to it fails."""
 
-import contextlib
 import subprocess
 
 import pytest
 
-from director import of
+from director import director, directors, of
+from kit.ipvs import failing, table
 from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
-from test_directors import director, directors
-from test_ipvs import table
 
 pytestmark = pytest.mark.kernel
 
@@ -61,24 +59,6 @@ def test_another_backend_fails_in_a_bulk_commit(ipvs, daemon_factory, step):
             session.commit()
         assert "item[name='bad']" in error.value.path
         assert table(ipvs) == before
-
-
-@contextlib.contextmanager
-def failing(daemon, call, error, number):
-    """A system call of the agent's fails, the one of that number from now on."""
-    report = daemon.folder / "strace"
-    with open(report, "wb") as output:
-        process = subprocess.Popen(
-            ["strace", "-f", "-e", f"trace={call}", "-e",
-             f"inject={call}:error={error}:when={number}", "-p", str(daemon.process.pid)],
-            stderr=output)
-    try:
-        wait_for(lambda: "attached" in report.read_text(), "strace to be attached")
-        yield
-    finally:
-        process.terminate()
-        process.wait(30)
-    assert "(INJECTED)" in report.read_text(), "the call has failed"
 
 
 # The answers to a reading, to the first and to a later batch of changes; and a socket that is gone.

@@ -10,8 +10,8 @@ import pytest
 
 from cli import noria
 from director import director, directors, run
+from kit.announcements import ANNOUNCE, BIND, ONE, TWO, offering, order, reach
 from netconf import real, server, servers, stays, wait_for
-from test_announce import ANNOUNCE, BIND, ONE, TWO, offering, order, reach
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
 pytestmark = pytest.mark.kernel

@@ -4,9 +4,9 @@ import pytest
 
 from daemon import nacm
 from health import health
+from kit.keepalived_mib import MIB, NORIA
+from kit.snmp import snmp, walk
 from netconf import real, server, servers, wait_for
-from test_keepalived_mib import MIB, NORIA
-from test_snmp import snmp, walk
 
 MEMBERS, VIRTUAL, REAL = (f"{MIB}.3.{table}.1" for table in range(2, 5))
 WRITER = "<community><name>writer</name><write-as>admin</write-as></community></snmp-agent>"

@@ -3,7 +3,6 @@
 import contextlib
 import socket
 import subprocess
-import xml.etree.ElementTree as ElementTree
 
 import paramiko
 import pytest
@@ -12,6 +11,7 @@ from ncclient.operations import RPCError
 from ncclient.transport.errors import SSHError
 
 from daemon import AGENT, NACM, PERMIT_ADMIN
+from kit.limits import met, setting, state
 from netconf import BASE, RpcError, item, items, stays, wait_for
 
 PASSWORD = "correct horse"
@@ -36,28 +36,6 @@ def connect(daemon, user="admin"):
     return manager.connect(host="127.0.0.1", port=daemon.ssh_port, username=user,
                            password=PASSWORD, hostkey_verify=False, allow_agent=False,
                            look_for_keys=False, timeout=120)
-
-
-def setting(leaf, value):
-    return f'<netconf-server xmlns="{AGENT}"><{leaf}>{value}</{leaf}></netconf-server>'
-
-
-def state(session):
-    """The state of the server: the numbers by leaf, sessions by user, and limits met by leaf."""
-    reply = ElementTree.fromstring(session.rpc(
-        f'<get><filter type="subtree"><netconf-server xmlns="{AGENT}"><state/></netconf-server>'
-        "</filter></get>"))
-    names = {"n": AGENT}
-    usage = reply.find(".//n:usage", names)
-    users = {user.find("n:name", names).text: int(user.find("n:sessions", names).text)
-             for user in usage.findall("n:user", names)}
-    numbers = {leaf.tag.split("}")[1]: int(leaf.text) for leaf in usage if not len(leaf)}
-    met = {leaf.tag.split("}")[1]: int(leaf.text) for leaf in reply.find(".//n:limits-met", names)}
-    return numbers, users, met
-
-
-def met(session):
-    return {leaf: count for leaf, count in state(session)[2].items() if count}
 
 
 def test_sessions_of_a_user_are_limited(daemon, session):

@@ -8,10 +8,10 @@ import subprocess
 import pytest
 
 from daemon import AGENT, free_port
+from kit.metrics import settings
 from netconf import wait_for
 from processes import children
 from status_page import fetch
-from test_metrics import settings
 from verdict import Verdict, wait_until_well
 
 LISTENERS = {"noria-ssh": "/noria-agent:netconf-server/listen[name='test']",

@@ -10,14 +10,12 @@ import time
 
 import pytest
 
-from daemon import SANITIZED
+from kit.limits import KEEPS_WHAT_IS_FREED
 from netconf import (AGENT, BASE, RpcError, item, items, real, server, servers,
                      wait_for)
 
 MESSAGES_OF_64K = (f'<netconf-server xmlns="{AGENT}"><max-message-size>65536</max-message-size>'
                    "</netconf-server>")
-
-KEEPS_WHAT_IS_FREED = pytest.mark.skipif(SANITIZED, reason="a sanitizer keeps what is freed")
 
 # So long a read may take in any case, and else a part of what is done beside it: on a slow machine
 # both take longer.

@@ -9,8 +9,8 @@ import tempfile
 import pytest
 
 import real_servers
+from kit.mail import MailServer, figures, mail, recipient
 from netconf import stays, wait_for
-from test_mail import MailServer, figures, mail, recipient
 
 SELF_TEST = '<emit-self-test xmlns="urn:noria:yang:noria-agent"/>'
 

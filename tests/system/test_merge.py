@@ -5,9 +5,8 @@ import re
 import pytest
 
 from cli import advice_of, follow_advice, noria
+from kit.snmp import REAL, WEIGHT, put, rows, wait_for_snmp
 from netconf import AGENT, RpcError, item, items, real, server, servers, wait_for
-from test_snmp import REAL, wait_for_snmp
-from test_snmp_set import WEIGHT, put, rows
 from users import Users
 
 SET_WEIGHT = "set virtual-server web real-server 10.0.0.1 80 weight"

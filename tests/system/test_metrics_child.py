@@ -8,10 +8,10 @@ import ssl
 import pytest
 
 from daemon import free_port
+from kit.metrics import settings
 from netconf import wait_for
 from processes import assert_without_rights, children, status_of
 from status_page import BEARER, TOKEN, fetch
-from test_metrics import settings
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

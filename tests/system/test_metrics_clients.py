@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import os
 import re
 import subprocess
 import urllib.error
@@ -14,13 +13,13 @@ import pytest
 import manual
 from daemon import SOURCE, free_port
 from health import QUICK, check, health
+from kit.ipvs import DIRECTOR
+from kit.metrics import METRICS, settings
+from kit.munin_plugins import PLUGIN, Munin
 from netconf import real, server, servers, wait_for
-from test_metrics import METRICS, settings
-from test_missing_engines import DIRECTOR
 
 RULES = SOURCE / "integrations" / "prometheus" / "rules.yml"
 DASHBOARD = SOURCE / "integrations" / "prometheus" / "dashboard.json"
-PLUGIN = SOURCE / "integrations" / "munin" / "noria_"
 
 
 @pytest.fixture(name="agent")
@@ -245,42 +244,6 @@ def test_tiles_keep_no_old_value_and_lines_name_their_node():
                 assert panel["fieldConfig"]["defaults"]["noValue"] == "unknown"
             else:
                 assert "{{instance}}" in target["legendFormat"], panel["title"]
-
-
-class Munin:
-    """munin-node with our plugin for each kind of resource that it suggests."""
-
-    def __init__(self, folder, port):
-        self.folder = folder
-        for part in ("plugins", "conf.d", "state", "log"):
-            (folder / part).mkdir(parents=True)
-        (folder / "conf.d" / "noria").write_text(
-            f"[noria_*]\nuser root\nenv.url http://127.0.0.1:{port}/metrics\n")
-        (folder / "plugins" / "noria_node").symlink_to(PLUGIN)
-        self.port = free_port()
-        self.config = folder / "munin-node.conf"
-        self.config.write_text(
-            f"log_file {folder}/log/node\npid_file {folder}/node.pid\nbackground 0\nsetsid 0\n"
-            f"user root\ngroup root\nhost 127.0.0.1\nport {self.port}\nallow ^127\\.0\\.0\\.1$\n"
-            "host_name lb1.example.org\n")
-        for kind in self.run("noria_node", "suggest").split():
-            if kind != "node":
-                (folder / "plugins" / f"noria_{kind}").symlink_to(PLUGIN)
-
-    def run(self, plugin, mode=""):
-        done = subprocess.run(
-            ["munin-run", "--config", self.config, "--servicedir", self.folder / "plugins",
-             "--sconfdir", self.folder / "conf.d", plugin, *([mode] if mode else [])],
-            capture_output=True, text=True, timeout=60, check=False,
-            env={**os.environ, "MUNIN_PLUGSTATE": str(self.folder / "state")})
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
-
-    def graphs(self, plugin, mode=""):
-        """{graph: {attribute: value}}"""
-        return {graph.splitlines()[0]: dict(line.split(" ", 1) for line in graph.splitlines()[1:]
-                                            if line)
-                for graph in self.run(plugin, mode).split("multigraph ")[1:]}
 
 
 def test_metrics_are_drawn_by_munin(agent, tmp_path):

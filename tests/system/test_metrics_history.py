@@ -14,10 +14,9 @@ import pytest
 from cli import noria
 from daemon import BUILD, nacm
 from faults import fill
+from kit.metrics_history import HISTORY, history, known, values
 from netconf import RpcError, stays, wait_for
-from test_metrics import METRICS
 
-HISTORY = "urn:noria:yang:noria-metrics-history"
 NOW = 1_800_000_000
 USUAL = ["10:360", "60:1440"]
 
@@ -377,25 +376,6 @@ def test_metrics_history_refuses_nonsense(program, request_):
 
 
 # With the agent.
-
-
-def history(content="", enabled="true"):
-    return (f'<metrics xmlns="{METRICS}"><sampling><interval>1</interval></sampling></metrics>'
-            f'<metrics-history xmlns="{HISTORY}"><enabled>{enabled}</enabled>{content}'
-            "<archive><resolution>1</resolution><period>3600</period></archive></metrics-history>")
-
-
-def values(session, metric="node-memory-available-bytes", more=""):
-    reply = session.rpc(f'<read-metrics-history xmlns="{HISTORY}"><metric>{metric}</metric>{more}'
-                        "</read-metrics-history>")
-    return re.findall(r"<number>(.*?)</number>", reply)
-
-
-def known(session, **more):
-    """Values, or none as long as nothing is kept."""
-    with contextlib.suppress(RpcError):
-        return values(session, **more)
-    return []
 
 
 def test_metrics_history_is_read_and_drawn(daemon, session, tmp_path):

@@ -15,10 +15,10 @@ import pytest
 import restconf
 from daemon import AGENT, free_port, make_certificate, nacm
 from health import QUICK, Listener, check, checked
+from kit.metrics import METRICS, settings
+from kit.ssh import hash_of
 from netconf import RpcError, real, server, servers, wait_for
 from status_page import BEARER, EVIL, OLGA, TOKEN, Words, add_olga, basic, commit, fetch, page
-from test_metrics import METRICS, settings
-from test_ssh import hash_of
 
 
 @pytest.fixture(name="daemon")

@@ -9,9 +9,9 @@ import pytest
 from browser import Browser
 from daemon import free_port
 from health import QUICK, Listener, check, checked
+from kit.metrics import settings
 from netconf import real, server, servers, stays, wait_for
 from status_page import EVIL, TOKEN, add_olga, commit
-from test_metrics import settings
 
 pytestmark = pytest.mark.skipif(not shutil.which("chromedriver"),
                                 reason="chromium-driver is not installed")

@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from daemon import free_port
+from kit.metrics import METRICS, alarms, fetch, own, scrape, settings, threshold
 from netconf import stays, wait_for
-from test_metrics import METRICS, alarms, fetch, own, scrape, settings, threshold
 from volume import make_disk
 
 

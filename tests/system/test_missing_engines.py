@@ -8,9 +8,10 @@ import pytest
 from cli import noria
 from cluster import COROSYNC, Cluster, look
 from daemon import free_port
+from kit.alarms import alarm
+from kit.ipvs import DIRECTOR
+from kit.metrics import scrape, settings
 from netconf import real, server, servers, wait_for
-from test_alarms import alarm
-from test_metrics import scrape, settings
 from verdict import wait_until_not_well, wait_until_well
 from volume import resource, volumes
 from vrrp import instance, vrrp
@@ -19,8 +20,6 @@ WITHOUT_MODULES = pytest.mark.skipif(os.path.isdir(f"/lib/modules/{platform.rele
                                      or os.path.exists("/proc/net/ip_vs"),
                                      reason="this kernel may have ip_vs and drbd")
 WITHOUT_PROGRAMS = ["env", "PATH=/nonexistent"]
-DIRECTOR = ('<directors xmlns="urn:noria:yang:noria-director"><director><name>main</name>'
-            "</director></directors>")
 # A volume group or a cluster's resource may still be active, so only its engine can delete it.
 USES = {
     "ipvs": servers(server("web", real("10.0.0.1", 80), "192.0.2.80", 80)),

@@ -10,11 +10,11 @@ import pytest
 from daemon import AGENT, BUILD, free_port
 from health import QUICK, Listener, check, checked
 from host_mibs import host_mibs
+from kit.munin_plugins import VOLUMES
+from kit.snmp import wait_for_snmp
+from kit.snmp_traps import self_test, target
+from kit.steering import act
 from netconf import wait_for
-from test_munin import VOLUMES
-from test_snmp import wait_for_snmp
-from test_snmp_notify import self_test, target
-from test_steering import act
 from vrrp import instance, vrrp
 from zabbix import running, zabbix
 

@@ -11,9 +11,10 @@ import pytest
 
 from daemon import BUILD, SOURCE, free_port
 from health import QUICK, Listener, check, checked, status
+from kit.munin_plugins import STORAGE, VOLUMES, answering, is_free
+from kit.snmp import VIRTUAL, wait_for_snmp, walk
 from munin import PLUGINS, Master, Node
 from netconf import real, server, servers, wait_for
-from test_snmp import VIRTUAL, wait_for_snmp, walk
 from zabbix import running
 
 # For the picture in docs/: more rounds, and where to put what is drawn.
@@ -23,22 +24,7 @@ SERVERS = servers(
     server("web", real("10.0.0.1", 80, "<weight>3</weight>") + real("10.0.0.2", 80),
            "192.0.2.1", 80)
     + server("six", real("2001:db8::2", 53), "2001:db8::1", 53))
-VOLUMES = ('<volumes xmlns="urn:noria:yang:noria-volume"><resource><name>data</name>'
-           "<enabled>false</enabled>"
-           "<node><name>one</name><address>192.0.2.1</address><port>7788</port></node>"
-           "<node><name>two</name><address>192.0.2.2</address><port>7788</port></node>"
-           "<volume><number>0</number><minor>7</minor><disk>/dev/none</disk></volume>"
-           "</resource></volumes>")
-STORAGE = ('<storage xmlns="urn:noria:yang:noria-storage"><volume-group><name>data</name>'
-           "<physical-volume><device>/dev/none</device></physical-volume><logical-volume>"
-           "<name>web</name><size>100</size><file-system><type>gfs2</type></file-system>"
-           "</logical-volume></volume-group></storage>")
 GRAPHS = {"agent": 4, "health": 4, "volumes": 5}  # of others there are three
-
-
-def answering(daemon):
-    wait_for_snmp(daemon)
-    return daemon
 
 
 @pytest.fixture(name="node")
@@ -170,11 +156,6 @@ def test_a_disabled_virtual_server_is_not_critical(ipvs, daemon_factory, tmp_pat
     wait_for_snmp(daemon)
     fields = Node(tmp_path / "munin", daemon.snmp_port).configure(1).fields("virtual_servers")
     assert fields["noria_virtual_active"] == {"vs_1_active.value": "U"}
-
-
-def is_free(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) != 0
 
 
 @pytest.mark.release

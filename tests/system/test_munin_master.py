@@ -12,11 +12,10 @@ import pytest
 
 from daemon import free_port
 from health import QUICK, Listener, check, health
+from kit.metrics import settings
+from kit.munin_plugins import STORAGE, VOLUMES, Munin, answering, is_free
 from munin import PLUGINS, Master, Node
 from netconf import server, servers, wait_for
-from test_metrics import settings
-from test_metrics_clients import Munin
-from test_munin import STORAGE, VOLUMES, answering, is_free
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="the master runs as the user munin")
 # The null backend has no table in the kernel, and no other engine runs.

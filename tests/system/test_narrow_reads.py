@@ -8,10 +8,10 @@ import xml.etree.ElementTree as ElementTree
 import pytest
 
 from health import HEALTH, check, health
+from kit.datastores import mode
+from kit.limits import KEEPS_WHAT_IS_FREED
 from netconf import SERVERS, real, server, servers
 from restconf import ALL, DATA, VS, XML, Server
-from test_load import KEEPS_WHAT_IS_FREED
-from test_reading import mode
 from verdict import wait_until_well
 
 COUNT = 40  # more than the agent reads in one batch

@@ -12,12 +12,12 @@ from cli import noria
 from daemon import free_port
 from director import director, directors
 from health import QUICK, check, health
+from kit.connections import connect
+from kit.metrics import settings
+from kit.snmp import NORIA, walk
 from netconf import real, server, servers, wait_for
 from nftables import inside
 from status_page import BEARER, TOKEN, Words, fetch
-from test_hashing import connect
-from test_metrics import settings
-from test_snmp import NORIA, walk
 from verdict import wait_until_well
 from vrrp import instance, vrrp
 from webs import fixture_webs  # noqa: F401 - a fixture

@@ -1,4 +1,4 @@
-"""The linter that keeps small jobs with the shared pieces of base/."""
+"""The linter that keeps small jobs with the shared pieces of base/ and of the tests' kit."""
 
 import subprocess
 
@@ -26,3 +26,20 @@ def test_old_ways_are_found_in_a_new_file(tmp_path, code, advice):
                           text=True, check=False)
     assert done.returncode == (1 if advice else 0)
     assert not advice or done.stdout.startswith(f"agent/new.c:3: use {advice}")
+
+
+@pytest.mark.parametrize("code, refused", [
+    ("from test_snmp import walk", True),
+    ("    from system.test_snmp import (", True),
+    ("import os, test_snmp as snmp", True),
+    ("from . import test_snmp", True),
+    ("from kit.snmp_traps import self_test  # as test_snmp.py does", False),
+    ("import latest_release", False)])
+def test_an_import_from_a_test_is_found_in_an_old_file_too(tmp_path, code, refused):
+    for name, text in (("agent/new.c", ""), ("tests/system/test_edit.py", f"\n{code}\n")):
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text(text)
+    done = subprocess.run([SOURCE / "tests/lint/old-ways", tmp_path], capture_output=True,
+                          text=True, check=False)
+    assert done.returncode == refused
+    assert done.stdout.startswith("tests/system/test_edit.py:2: use tests/system/kit") == refused

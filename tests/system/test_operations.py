@@ -10,8 +10,8 @@ from ncclient.operations import RPCError
 from ncclient.xml_ import to_ele
 
 from daemon import nacm
+from kit.access import HASH
 from netconf import NULL, RpcError, item, items, wait_for
-from test_access import HASH
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.threads]
 

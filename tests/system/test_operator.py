@@ -9,7 +9,8 @@ import time
 
 import pytest
 
-from daemon import BUILD, SOURCE
+from daemon import SOURCE
+from kit.sandbox import UNIT, as_the_unit, unit
 from netconf import AGENT, RpcError, item, items, real, server, servers, wait_for
 
 
@@ -199,22 +200,6 @@ def test_what_another_version_has_stored_is_named(daemon_factory):
     daemon.stop()
     daemon.null = False
     daemon.start()
-
-
-UNIT = BUILD / "noriad.service"
-
-
-def unit(name):
-    """A setting that is a list; systemd joins its lines."""
-    return " ".join(line.split("=", 1)[1] for line in UNIT.read_text().splitlines()
-                    if line.startswith(f"{name}="))
-
-
-def as_the_unit():
-    """A command that takes those rights that the unit does not give."""
-    given = ",".join(f"+{word.removeprefix('CAP_').lower()}"
-                     for word in unit("CapabilityBoundingSet").split())
-    return ["setpriv", f"--bounding-set=-all,{given}", "--inh-caps=-all", "--no-new-privs"]
 
 
 @pytest.fixture(name="service")

@@ -8,10 +8,10 @@ import shutil
 import pytest
 
 from faults import loop_runs, fill, small_disk, steps_of, steps_traced
+from kit.datastores import active
+from kit.steering import act, order_instance, order_of
 from netconf import real, server, servers, wait_for
-from test_steering import act, order_of
-from test_storage import active
-from vrrp import action, instance, vrrp
+from vrrp import instance, vrrp
 
 
 def order_server(session, reason):
@@ -20,11 +20,6 @@ def order_server(session, reason):
 
 def server_is_ordered(session):
     return order_of(session, "10.0.0.1").get("reason")
-
-
-def order_instance(session, reason):
-    session.rpc(action(f"<override-priority><priority>9</priority><reason>{reason}</reason>"
-                       "</override-priority>"))
 
 
 def instance_is_ordered(session):

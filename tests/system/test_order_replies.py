@@ -4,9 +4,9 @@ import re
 
 import pytest
 
+from kit.ipvs import SERVICES
+from kit.steering import drain, resume
 from netconf import real, server, servers
-from test_host_orders import drain, resume
-from test_steered import SERVICES
 
 pytestmark = pytest.mark.kernel
 

@@ -9,10 +9,10 @@ from ncclient.operations import RPCError
 from ncclient.xml_ import to_ele
 
 from daemon import nacm
+from kit.access import HASH
+from kit.notifications import Subscriber, when
+from kit.steering import act, action_on, judge, order_of, sum_of, verdict
 from netconf import RpcError, real, server, servers, wait_for
-from test_notifications import Subscriber, when
-from test_operations import HASH
-from test_steering import act, action_on, judge, order_of, sum_of, verdict
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

@@ -7,10 +7,9 @@ import pytest
 
 from cluster import Cluster, order
 from group_engines import group_on
+from kit.clusters import ADDRESSES, nodes, stop_cluster, wait_for_online
+from kit.pairs import ADDRESS, directors, instance
 from netconf import stays, wait_for
-from test_cluster_nodes import nodes
-from test_group_cluster import ADDRESSES, stop_cluster, wait_for_online
-from test_readiness import ADDRESS, directors, instance
 from verdict import Verdict
 
 

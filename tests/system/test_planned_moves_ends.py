@@ -4,11 +4,10 @@ import concurrent.futures
 
 import pytest
 
+from kit.pairs import ADDRESS, SECOND, fixture_pair, instance  # noqa: F401 (a fixture)
+from kit.planned_moves import leaf, wait_for_leaf
 from move_clients import MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf
 from netconf import stays
-from test_group_planned_moves import leaf, wait_for_leaf
-from test_readiness import fixture_pair  # noqa: F401 (a fixture)
-from test_readiness import ADDRESS, SECOND, instance
 
 STARTED_BY_THE_MASTER = ["set virtual-server web health ha-suspend true",
                          "set vrrp instance web notify-master /usr/bin/true"]

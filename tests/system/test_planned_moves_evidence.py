@@ -10,20 +10,17 @@ import time
 import pytest
 
 from daemon import SOURCE
+from kit.pairs import (ADDRESS, SERVICE, directors, fixture_pair,  # noqa: F401 (a fixture)
+                       instance, refusal)
+from kit.planned_moves import REBOOTED, is_back, leaf, share_proxies, wait_for_leaf
 from move_clients import HAND_OVER, MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf
 from netconf import stays, wait_for
-from test_group_planned_moves import is_back, leaf, share_proxies, wait_for_leaf
-from test_readiness import fixture_pair  # noqa: F401 (a fixture)
-from test_readiness import ADDRESS, SERVICE, directors, instance, refusal
 from vrrp import Node
 
 WEB = [f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
        "set virtual-server web health delay-loop 300ms retry 0 check port tcp"]
 MINOR = [f"set virtual-server minor address {ADDRESS}:81 real-server 192.0.2.201:81",
          "set virtual-server minor health delay-loop 300ms timeout 1 retry 0 check port tcp"]
-# The agent gets another boot's number.
-REBOOTED = ["unshare", "--mount", "sh", "-c", 'echo 12345678 >"$0/boot" && '
-            'mount --bind "$0/boot" /proc/sys/kernel/random/boot_id && exec "$@"']
 
 
 @pytest.fixture(name="apart")

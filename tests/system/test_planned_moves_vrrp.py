@@ -2,14 +2,12 @@
 
 import pytest
 
+from kit.pairs import (ADDRESS, SECOND, directors, fixture_gateways,  # noqa: F401 (fixtures)
+                       fixture_pair, instance, refusal, set_forwarding)
+from kit.planned_moves import leaf, wait_for_leaf
+from kit.proxies import clients, commit_example, start_proxy, wait_for_master
 from move_clients import MAINTENANCE, by_netconf
 from netconf import stays, wait_for
-from test_group_planned_moves import leaf, wait_for_leaf
-from test_proxies import clients, commit_example, start_proxy, wait_for_master
-from test_readiness import fixture_pair  # noqa: F401 (a fixture)
-from test_readiness import ADDRESS, SECOND, directors, instance, refusal
-from test_readiness_directors import fixture_gateways  # noqa: F401 (a fixture)
-from test_readiness_directors import set_forwarding
 
 
 @pytest.fixture(name="proxies")

@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-import test_wires
+from kit.wires import see_a_change_through_every_wire
 from daemon import BUILD, SOURCE, YANG_DIRS
 from users import Users
 
@@ -161,7 +161,7 @@ def test_the_old_kernel_lacks_the_calls_after_5_14():
 
 def test_every_wire_works_on_the_old_kernel(daemon_factory, tmp_path):
     users = Users(lambda **options: daemon_factory(prefix=[OLD_KERNEL], **options), tmp_path)
-    test_wires.test_a_change_is_seen_through_every_wire(users)
+    see_a_change_through_every_wire(users)
 
 
 BUILD_LOG = "".join(["   dh_auto_configure -- -DNORIA_TESTS=OFF\n[0/2] Re-checking\n",

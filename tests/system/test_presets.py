@@ -6,9 +6,9 @@ import subprocess
 
 import pytest
 
+from director import director, directors
 from netconf import real, server, servers, wait_for
 from processes import children
-from test_directors import director, directors
 
 pytestmark = pytest.mark.kernel
 

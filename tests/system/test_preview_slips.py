@@ -9,9 +9,9 @@ from ncclient.xml_ import to_ele
 
 from cli import noria
 from daemon import Daemon, nacm
+from kit.access import GROUPS, USERS
+from kit.pairs import ADDRESS, Director, directors, instance
 from netconf import wait_for
-from test_access import GROUPS, USERS
-from test_readiness import ADDRESS, Director, directors, instance
 
 Pair = list[Director]
 

@@ -8,8 +8,8 @@ from ncclient.xml_ import to_ele
 
 from group import Network
 from group_sync import in_sync
+from kit.limits import met, setting, state
 from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
-from test_limits import met, setting, state
 from users import Users
 
 pytestmark = pytest.mark.sanitized

@@ -5,7 +5,6 @@ import concurrent.futures
 import contextlib
 import re
 import struct
-import subprocess
 import sys
 
 import pytest
@@ -13,92 +12,15 @@ import pytest
 from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync
+from kit.ansible_modules import Node
+from kit.pairs import ADDRESS, directors, refusal
+from kit.proxies import NETWORK6, clients, commit_example, start_proxy, wait_for_master
 from netconf import stays, wait_for
 from sync_table import SYNC_GROUP, make_entry
-from test_ansible_config import Node
-from test_readiness import ADDRESS, directors, refusal
 from vrrp import run
 
 from plugins.plugin_utils import duty, orders
 from plugins.plugin_utils.session import Failure
-
-# It answers each message with the node's name.
-PROXY = """
-import select, socket
-listeners = [socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True)
-             for port in (80, 443)]
-watched = list(listeners)
-print(flush=True)
-while True:
-    for ready in select.select(watched, [], [])[0]:
-        try:
-            if ready in listeners:
-                watched.append(ready.accept()[0])
-                continue
-            if ready.recv(64) and ready.send(socket.gethostname().encode()):
-                continue
-        except OSError:
-            pass
-        watched.remove(ready)
-        ready.close()
-"""
-
-# 'open' adds 24 connections, and 'close NAME' ends those to a node. Each line is answered with the
-# node of each connection.
-CLIENTS = """
-import socket, sys
-def ask(client):
-    client.send(b"?")
-    return client.recv(64).decode()
-address, port, source = sys.argv[1:]
-clients = []
-for line in sys.stdin:
-    if line == "open\\n":
-        clients += [socket.create_connection((address, port), 30, (source, 0) if source else None)
-                    for _ in range(24)]
-    clients = [client for client in clients if line != f"close {ask(client)}\\n"]
-    print(*map(ask, clients), flush=True)
-"""
-
-NETWORK6 = "2001:db8::"
-
-
-def start_python(node, text, *arguments):
-    return subprocess.Popen([*node.prefix, "/usr/bin/python3", "-Sc", text, *arguments],
-                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-
-
-def start_proxy(member):
-    member.service = start_python(member.node, PROXY)
-    member.service.stdout.readline()
-
-
-@contextlib.contextmanager
-def clients(node, address, port=80, source=""):
-    with start_python(node, CLIENTS, address, str(port), source) as process:
-        def ask(line=""):
-            print(line, file=process.stdin, flush=True)
-            answer = process.stdout.readline()
-            assert answer, "a connection has failed"
-            return answer.split()
-        yield ask
-
-
-def commit_example(alpha, bravo, family):
-    """Return the virtual address. The checks get the time that a busy machine needs."""
-    text = (SOURCE / "examples" / "proxies.conf").read_text().replace("timeout 1s", "timeout 9s")
-    if family == "ipv4":
-        alpha.commit(text.replace("192.0.2.11", alpha.address).replace("192.0.2.12", bravo.address)
-                     .replace("192.0.2.80", ADDRESS))
-        return ADDRESS
-    alpha.switch.ip(f"address add {NETWORK6}200/64 dev switch0 nodad")
-    for member, host in ((alpha, 11), (bravo, 12)):
-        member.node.ip(f"address add {NETWORK6}{host}/64 dev eth0 nodad")
-    for host in (11, 12, 80):
-        text = text.replace(f"192.0.2.{host}:", f"[{NETWORK6}{host}]:")
-    alpha.commit(text.replace("192.0.2.80/24", f"{NETWORK6}80/64"),
-                 "set vrrp instance web address-family ipv6")
-    return f"{NETWORK6}80"
 
 
 def read_set_up(member, address=ADDRESS):
@@ -107,13 +29,6 @@ def read_set_up(member, address=ADDRESS):
     return (bool(run(*prefix, "ip", "address", "show", "dev", "lo", "to", address)),
             *map(int, run(*prefix, "sysctl", "-n", "net.ipv4.conf.all.arp_ignore",
                           "net.ipv4.conf.all.arp_announce").split()))
-
-
-def wait_for_master(master, backup):
-    wait_for(lambda: master.status().findtext(f"service/member[name='{master.name}']/serves")
-             == "true", f"{master.name} to be master", pause=0.5)
-    master.wait_until("ready")
-    backup.wait_until("ready", master)
 
 
 def describe_tables(*members):

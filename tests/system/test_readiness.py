@@ -3,121 +3,19 @@
 Each member runs the service itself, and checks it. A client asks who answers at the address.
 """
 
-import contextlib
 import os
 import signal
 import subprocess
 
 import pytest
 
-from group import Member, Network
-from group_sync import in_sync
+from kit.pairs import (ADDRESS, SECOND, SERVICE, fixture_pair, instance,  # noqa: F401 (a fixture)
+                       refusal)
 from netconf import stays, wait_for
 from verdict import Verdict
 from vrrp import Node
 
-ADDRESS, SECOND = "192.0.2.100", "192.0.2.101"
 TOKEN = "a-token-for-the-status-page"
-
-SERVICE = """
-import contextlib, socket
-listener = socket.create_server(("", 80))
-print(flush=True)
-while True:
-    with contextlib.suppress(OSError), listener.accept()[0] as client:
-        client.sendall(socket.gethostname().encode())
-"""
-
-
-class Director(Member):
-    """A member whose service can be stopped."""
-
-    service = None
-
-    def commit(self, *lines):
-        self.do("configure", text="\n".join([*lines, "commit", ""]))
-
-    def start_service(self):
-        self.service = subprocess.Popen([*self.node.prefix, "/usr/bin/python3", "-Sc", SERVICE],
-                                        stdout=subprocess.PIPE)
-        self.service.stdout.readline()
-
-    def stop_service(self):
-        if self.service:
-            self.service.kill()
-            self.service.communicate()
-        self.service = None
-
-    def wait_until(self, readiness, seen_by=None):
-        path = f"service[name='web']/member[name='{self.name}']/readiness"
-        wait_for(lambda: (seen_by or self).status().findtext(path) == readiness,
-                 f"{self.name} to be {readiness}", pause=0.2)
-
-    def power_off(self):
-        self.kill()
-        Node(self.number, self).kill_keepalived()
-        self.node.ip("address flush dev eth0 secondary")
-
-    def holds(self):
-        return bool(subprocess.check_output([*self.node.prefix, "ip", "address", "show", "to",
-                                             ADDRESS]))
-
-    def answerer(self, address=ADDRESS):
-        """The name of the member that serves a client on this member's link, or ''."""
-        return subprocess.run(
-            [*self.switch.prefix, "timeout", "5", "bash", "-c", f"cat </dev/tcp/{address}/80"],
-            capture_output=True, text=True, check=False).stdout
-
-    def comes_to_serve(self, address=ADDRESS):
-        wait_for(lambda: self.answerer(address) == self.name, f"{self.name} to serve", pause=0.2)
-
-    def keeps_serving(self, address=ADDRESS):
-        """For longer than a preemption takes."""
-        stays(lambda: self.answerer(address) == self.name, f"{self.name} serves", 3, 0.3)
-
-
-def instance(name, vrid, address):
-    """The lines of an instance that prefers alpha."""
-    return [f"set vrrp instance {name} interface eth0 vrid {vrid} advertise-interval 50 "
-            f"virtual-address {address}/24",
-            f"set --member alpha vrrp instance {name} priority 150"]
-
-
-@contextlib.contextmanager
-def directors(folder, count=2, **options):
-    """The members, and a client at the switch."""
-    with Network(folder) as network:
-        network.member_class = Director
-        network.switch.ip("address add 192.0.2.200/24 dev switch0")
-        members = network(count, **options)
-        try:
-            if options.get("joined", True):
-                in_sync(*members)
-            yield members
-        finally:
-            for member in members:
-                member.stop_service()
-                member.stop()
-                Node(member.number, member).kill_keepalived()
-
-
-@pytest.fixture(name="pair")
-def fixture_pair(tmp_path):
-    with directors(tmp_path) as (alpha, bravo):
-        alpha.start_service()
-        bravo.start_service()
-        alpha.commit(f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
-                     "set virtual-server web health delay-loop 300ms retry 0 check port tcp",
-                     *instance("web", 51, ADDRESS))
-        alpha.comes_to_serve()
-        bravo.wait_until("ready", alpha)
-        yield alpha, bravo
-
-
-def refusal(member, *words):
-    done = member.noria(*words)
-    assert done.status == 1, done
-    return " ".join(done.err.split())
 
 
 @pytest.mark.release

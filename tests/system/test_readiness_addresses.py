@@ -4,8 +4,8 @@ import pytest
 
 from ecmp import REALS, Site, count_lost, shell, talking
 from group import wait_until_whole
+from kit.pairs import not_forwarding, wait_for_guards, wait_for_readiness
 from netconf import stays, wait_for
-from test_readiness_routes import not_forwarding, wait_for_guards, wait_for_readiness
 from vrrp import Node
 
 pytestmark = pytest.mark.kernel

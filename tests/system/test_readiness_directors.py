@@ -6,13 +6,13 @@ import subprocess
 import pytest
 
 from bridge_hosts import REAL
-from group import Namespaces
+from kit.failover import (commit, fixture_ask, host, runs_daemon, serving,  # noqa: F401 (a fixture)
+                          wait_for_master)
+from kit.pairs import (ADDRESS, fixture_gateways, instance, refusal,  # noqa: F401 (a fixture)
+                       set_forwarding)
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
 from sync_table import peer_answers
-from test_failover_recipes import (commit, fixture_ask, host,  # noqa: F401 - fixtures
-                                   runs_daemon, serving, wait_for_master)
-from test_readiness import ADDRESS, SERVICE, directors, instance, refusal
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 
 pytestmark = pytest.mark.kernel
 
@@ -23,8 +23,6 @@ set director main sync-daemon vrrp-instance web
 set director main sync-daemon master interface eth0
 set director main sync-daemon backup interface eth0
 """
-# The connections to port 81 stay open.
-SERVICES = 'import socket; silent = socket.create_server(("", 81))' + SERVICE
 IDLE = f"""
 import socket, sys
 connections = [socket.create_connection(("{ADDRESS}", 81)) for _ in range(40)]
@@ -46,26 +44,6 @@ def test_readiness_has_a_new_director_learn_the_connections_first(nodes, bridge,
         second.daemon.start()
         wait_for_master(first, second)
         assert ask("count") == ask("count") == 8
-
-
-def set_forwarding(member, value):
-    subprocess.run([*member.node.prefix, "sysctl", "-qw", f"net.ipv4.ip_forward={value}"],
-                   check=True)
-
-
-@pytest.fixture(name="gateways")
-def fixture_gateways(tmp_path):
-    """Two directors in front of a real server of nat."""
-    with directors(tmp_path, null=False, links=2) as (alpha, bravo):
-        real = Namespaces("real")
-        alpha.switch.ip(f"link add real type veth peer name eth0 netns {real.holder.pid}",
-                        "link set real master switch1 up")
-        real.ip("address add 198.51.100.21/24 dev eth0", "link set eth0 up",
-                "route add default via 198.51.100.100")
-        with subprocess.Popen([*real.prefix, "/usr/bin/python3", "-Sc", SERVICES]) as service:
-            yield alpha, bravo
-            service.kill()
-        real.end()
 
 
 def test_readiness_refuses_a_take_back_without_forwarding(gateways):

@@ -5,8 +5,8 @@ import contextlib
 import pytest
 
 from group import GROUP
+from kit.pairs import ADDRESS, fixture_pair  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
-from test_readiness import ADDRESS, fixture_pair  # noqa: F401 (a fixture)
 
 MAINTENANCE = f'<begin-maintenance xmlns="{GROUP}"/>'
 HAND_OVER = f'<begin-maintenance xmlns="{GROUP}"><hand-over>true</hand-over></begin-maintenance>'

@@ -1,6 +1,5 @@
 """Only a director that is ready announces a route: real IPVS and bird, judged by a client."""
 
-import contextlib
 import re
 import signal
 
@@ -9,6 +8,7 @@ import pytest
 from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, recipe_of, set_reachable,
                   shell, talking, warnings_of_move, with_quick_retry)
 from group import wait_until_whole
+from kit.pairs import not_forwarding, wait_for_guards, wait_for_readiness
 from netconf import stays, wait_for
 from verdict import Verdict
 
@@ -34,16 +34,6 @@ def fixture_directors(site):
     for one in site.directors:
         wait_for_readiness(one, alpha="ready", bravo="ready")
     return site.directors
-
-
-def wait_for_readiness(member, **wanted):
-    def told(leaf):
-        return {one.findtext("name"): one.findtext(leaf)
-                for one in member.status().findall("service[name='web']/member")}
-    try:
-        wait_for(lambda: wanted.items() <= told("readiness").items(), str(wanted), pause=0.3)
-    except AssertionError as error:
-        raise AssertionError(f"{told('reason')}\n{member.log()[-1500:]}") from error
 
 
 def read_status(member):
@@ -77,16 +67,6 @@ def configure_bird(site, member, text):
     """The timers must stay as they are, because bird restarts a session whose timers change."""
     (site.folder / f"{member.name}.conf").write_text(with_quick_retry(text))
     shell(member.node, f"birdc -s {site.folder}/{member.name}.ctl configure")
-
-
-@contextlib.contextmanager
-def not_forwarding(member):
-    """The member uses nat without forwarding: its checks pass, and it serves nobody."""
-    shell(member.node, "sysctl -w net.ipv4.ip_forward=0")
-    own = f"--member {member.name} virtual-server web"
-    member.do("configure", text=f"set {own} forwarding-method nat\ncommit\n")
-    yield
-    member.do("configure", text=f"delete {own}\ncommit\n")
 
 
 @pytest.mark.release
@@ -305,15 +285,6 @@ def test_readiness_withdraws_in_maintenance(site, directors):
         bravo.do("call", "end-maintenance")
         site.wait_for_hops(alpha, bravo)
     assert max(losses) == 0
-
-
-def wait_for_guards(*members):
-    """The agent writes the file before it starts the guard, and touches it afterwards."""
-    for member in members:
-        file = member.run / "guard.main"
-        wait_for(file.exists, f"the guard of {member.name}")
-        written = file.stat().st_mtime_ns
-        wait_for(lambda: file.stat().st_mtime_ns != written, "the next touch")
 
 
 def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, directors):

@@ -10,30 +10,18 @@ from ncclient import manager
 from ncclient.xml_ import to_ele
 
 from daemon import SOURCE, YANG_DIRS
+from kit.datastores import DEFAULTS, NMDA, ORIGIN, PREFIXES, get_data, mode
 from netconf import (AGENT, BASE, NULL, RpcError, Session, item, items, real, server, servers,
                      wait_for)
 from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.threads
 
-DEFAULTS = "urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults"
 TAG = "urn:ietf:params:xml:ns:netconf:default:1.0"
 MONITORING = "urn:ietf:params:xml:ns:yang:ietf-netconf-monitoring"
 LIBRARY = "urn:ietf:params:xml:ns:yang:ietf-yang-library"
-NMDA = "urn:ietf:params:xml:ns:yang:ietf-netconf-nmda"
-ORIGIN = "urn:ietf:params:xml:ns:yang:ietf-origin"
-PREFIXES = f'xmlns:ds="urn:ietf:params:xml:ns:yang:ietf-datastores" xmlns:or="{ORIGIN}"'
 ITEM = f'<filter type="subtree"><null xmlns="{NULL}"/></filter>'
 AN_ITEM = f'<subtree-filter><null xmlns="{NULL}"/></subtree-filter>'
-
-
-def mode(name):
-    return f'<with-defaults xmlns="{DEFAULTS}">{name}</with-defaults>'
-
-
-def get_data(session, datastore, more=""):
-    return session.rpc(f'<get-data xmlns="{NMDA}" {PREFIXES}><datastore>ds:{datastore}</datastore>'
-                       f"{more}</get-data>")
 
 
 def edit_data(session, datastore, config, more=""):

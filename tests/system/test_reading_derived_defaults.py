@@ -3,10 +3,10 @@
 import pytest
 
 from cli import noria
+from kit.datastores import get_data
 from netconf import SERVERS
 from released_calls import ROUTER
 from restconf import DATA, REAL, RUNNING, WEB, Server
-from test_reading import get_data
 
 OPERATIONAL = "/restconf/ds/ietf-datastores:operational"
 ARP = "/noria-vrrp:vrrp/instance=a/gratuitous-arp"

@@ -5,12 +5,11 @@ import shutil
 import pytest
 
 from daemon import SOURCE
+from kit.alarms import LIST, alarm
+from kit.clocks import YEAR, seconds_of
+from kit.notifications import Subscriber
+from kit.steering import hosts, order_of, quorum_lost, sum_of
 from netconf import wait_for
-from test_alarms import LIST, alarm
-from test_host_orders import hosts
-from test_notifications import Subscriber
-from test_resilience_clock import YEAR, seconds_of
-from test_steering import order_of, quorum_lost, sum_of
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

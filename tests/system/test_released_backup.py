@@ -6,7 +6,7 @@ import pytest
 
 from cli import noria
 from daemon import SOURCE
-from test_released_configuration import parsed
+from kit.datastores import parsed
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

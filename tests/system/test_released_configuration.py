@@ -7,6 +7,7 @@ import xml.etree.ElementTree as ElementTree
 import pytest
 
 from daemon import SOURCE
+from kit.datastores import parsed, values
 from netconf import server, servers
 
 pytestmark = pytest.mark.smoke
@@ -15,27 +16,6 @@ RELEASES = sorted((SOURCE / "tests" / "released").glob("*.configuration"))
 # The configuration names ports, and files in /dev/shm.
 ISOLATED = ["unshare", "--net", "--mount", "sh", "-c",
             'mount -t tmpfs files /dev/shm && ip link set lo up && exec "$@"', "sh"]
-ORDERED_BY_USER = {"rule-list", "rule", "argument", "service"}
-IDENTITIES = {"scheduler", "engine"}
-
-
-def name_of(element):
-    return element.tag.rpartition("}")[2]
-
-
-def values(element):
-    """A line for each leaf, in an order that only lists that users order have an effect on."""
-    name = name_of(element)
-    if len(element) == 0:
-        text = (element.text or "").strip()
-        return [f"{name} = {text.rpartition(':')[2] if name in IDENTITIES else text}"]
-    children = sorted(element, key=lambda child: (
-        child.tag, [] if name_of(child) in ORDERED_BY_USER else values(child)))
-    return [f"{name}/{line}" for child in children for line in values(child)]
-
-
-def parsed(xml):
-    return values(ElementTree.fromstring(f"<data>{xml}</data>"))
 
 
 def startup_of(release):

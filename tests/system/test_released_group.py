@@ -7,8 +7,8 @@ import pytest
 from daemon import SOURCE
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, servers
+from kit.device_groups import SECOND, links
 from netconf import wait_for
-from test_group_links import SECOND, links
 
 pytestmark = pytest.mark.smoke
 

@@ -3,7 +3,7 @@
 import pytest
 
 import rig
-from test_group_upgrade import LAST, OWN_SYSTEM, RARE, V0_6_0
+from kit.upgrades import LAST, OWN_SYSTEM, RARE, V0_6_0
 
 pytestmark = pytest.mark.guests
 

@@ -6,10 +6,9 @@ import pytest
 
 from daemon import SOURCE
 from group import Network
+from kit.pairs import Director
+from kit.planned_moves import REBOOTED, is_back, leaf, wait_for_leaf
 from netconf import wait_for
-from test_group_planned_moves import is_back, leaf, wait_for_leaf
-from test_planned_moves_evidence import REBOOTED
-from test_readiness import Director
 from vrrp import Node
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.move"))

@@ -7,11 +7,11 @@ import pytest
 
 from cli import environment
 from group_sync import in_sync
+from kit.pairs import ADDRESS, SECOND, instance
+from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
+                          install)
 from move_clients import MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf
 from netconf import wait_for
-from test_group_upgrade import fixture_pair  # noqa: F401 (a fixture)
-from test_group_upgrade import LAST, OWN_SYSTEM, THIS_TREE, install
-from test_readiness import ADDRESS, SECOND, instance
 
 pytestmark = pytest.mark.parametrize("release, before", [pytest.param(LAST, OWN_SYSTEM, id=LAST)])
 

@@ -3,10 +3,10 @@
 import pytest
 
 from group import Network
+from kit.pairs import ADDRESS, instance
+from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, V0_6_0,  # noqa: F401 (a fixture)
+                          fixture_pair, install)
 from netconf import wait_for
-from test_group_upgrade import fixture_pair  # noqa: F401 (a fixture)
-from test_group_upgrade import LAST, OWN_SYSTEM, THIS_TREE, V0_6_0, install
-from test_readiness import ADDRESS, instance
 
 pytestmark = pytest.mark.release
 

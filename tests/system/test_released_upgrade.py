@@ -11,12 +11,12 @@ import manual
 from cli import environment
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group_sync import SYNC, edit, in_sync
+from kit.group_orders import agree
+from kit.pairs import ADDRESS, instance
+from kit.upgrades import (LAST, OWN_SYSTEM, RARE, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
+                          install)
 from netconf import wait_for
 from playbooks import PLAYBOOKS, ansible, calm_settings, fleet_player, host, play_of
-from test_group_orders import agree
-from test_group_upgrade import fixture_pair  # noqa: F401 (a fixture)
-from test_group_upgrade import LAST, OWN_SYSTEM, RARE, THIS_TREE, install
-from test_readiness import ADDRESS, instance
 
 # Shared settings that the last release does not know, with a value for each.
 NEW_SETTINGS = {"virtual-server web health min-servers": "0",

@@ -7,8 +7,8 @@ import pytest
 
 from cli import noria
 from health import Listener, status, wait_state
+from kit.metrics_history import history, known
 from netconf import RpcError, item, items, server, servers, wait_for
-from test_metrics_history import history, known
 
 OLD = "tcp-192.0.2.80-80"
 ONE, TWO = "198.51.100.11", "198.51.100.12"

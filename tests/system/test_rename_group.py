@@ -3,9 +3,9 @@
 import re
 
 from group_sync import in_sync
+from kit.group_orders import agree
+from kit.pairs import SECOND, fixture_pair, instance  # noqa: F401 (a fixture)
 from netconf import wait_for
-from test_group_orders import agree
-from test_readiness import SECOND, fixture_pair, instance  # noqa: F401 (a fixture)
 from vrrp import Node
 
 

@@ -2,18 +2,13 @@
 
 import pytest
 
-from cli import noria
+from kit.commands import commit
+from kit.drains import (ONE, TWO, Connection, at, connection_to,  # noqa: F401 (fixtures)
+                        fixture_daemon, fixture_network, leaving, peers)
+from kit.steering import order_of
 from netconf import stays, wait_for
-from test_drains import (ONE, TWO, Connection, at, connection_to, fixture_daemon,  # noqa: F401
-                         fixture_network, leaving, peers)
-from test_steering import order_of
 
 pytestmark = pytest.mark.kernel
-
-
-def commit(daemon, *lines):
-    done = noria(daemon, "configure", text="\n".join([*lines, "commit", ""]))
-    assert done.status == 0, done.err
 
 
 def counted_since(session):

@@ -3,9 +3,9 @@
 import pytest
 
 from cli import Terminal, noria
+from kit.commands import commit
+from kit.volume_vrrp import FOLLOWS, fixture_node, instance  # noqa: F401 (a fixture)
 from netconf import stays, wait_for
-from test_rename_traffic import commit
-from test_volume_vrrp import FOLLOWS, fixture_node, instance  # noqa: F401 (a fixture)
 from volume import volumes
 
 pytestmark = pytest.mark.kernel

@@ -6,10 +6,10 @@ import pytest
 
 from cli import noria
 from group import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.commands import do
+from kit.snmp import wait_for_snmp
+from kit.steering import order_instance
 from netconf import wait_for
-from test_cli_backup import do
-from test_order_faults import order_instance
-from test_snmp import wait_for_snmp
 from verdict import Verdict, wait_until_well
 from vrrp import instance, vrrp
 

@@ -1,21 +1,21 @@
 """Serving and going back need no write: a state folder that is full, read-only or frozen."""
 
-import os
 import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from cli import noria
-from faults import fill, steps_traced
+from faults import steps_traced
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, obey
+from kit.commands import do
+from kit.disks import Disk
+from kit.group_orders import ONE, WEB, agree
+from kit.snmp import wait_for_snmp
+from kit.steering import act, order_of
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import wait_for
-from test_cli_backup import do
-from test_group_orders import ONE, WEB, agree
-from test_snmp import wait_for_snmp
-from test_steering import act, order_of
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from vrrp import instance, run
 
 CHECKED = """
@@ -24,58 +24,6 @@ virtual-server web real-server 127.0.0.12 80
 virtual-server web health delay-loop 1 timeout 10 retry 0 check c tcp
 """
 CAUSES = {"full": "No space left", "read-only": "Read-only", "frozen": "frozen"}
-
-
-class Disk:
-    """A file system for a daemon's state. Only an ext4, in a guest, can be frozen."""
-
-    def __init__(self, daemon, ext4=None):
-        self.daemon, self.path = daemon, daemon.folder / "disk"
-        self.ext4, self.fault = ext4, None
-
-    def __enter__(self):
-        self.daemon.stop()
-        self.path.mkdir()
-        if self.ext4:
-            assert os.environ.get("LAB_KIND"), "not in a guest"
-            image = self.daemon.folder / "image"
-            run("modprobe", "loop")
-            run("mkfs.ext4", "-q", "-m", "0", image, "8M")
-            run("mount", "-o", f"loop,{self.ext4}", image, self.path)
-        else:
-            run("mount", "-t", "tmpfs", "-o", "size=1m", "state", self.path)
-        run("cp", "-a", self.daemon.state, self.path)
-        self.daemon.state = self.path / "state"
-        self.daemon.start()
-        return self
-
-    def __exit__(self, *exception):
-        self.mend()
-        try:
-            self.daemon.stop()
-        finally:
-            run("umount", "--lazy", self.path)
-
-    def fail(self, fault):
-        """It becomes read-only as at a boot: around a crash of the agent."""
-        if fault == "full":
-            fill(self.path)
-        elif fault == "frozen":
-            run("fsfreeze", "--freeze", self.path)
-        else:
-            self.daemon.kill()
-            run("mount", "-o", "remount,ro", self.path)
-            self.daemon.start()
-        self.fault = fault
-
-    def mend(self):
-        if self.fault == "full":
-            (self.path / "filler").unlink()
-        elif self.fault == "frozen":
-            run("fsfreeze", "--unfreeze", self.path)
-        elif self.fault:
-            run("mount", "-o", "remount,rw", self.path)
-        self.fault = None
 
 
 def alarms(daemon):

@@ -6,9 +6,9 @@ import pytest
 
 from cli import noria
 from daemon import SOURCE
+from kit.sandbox import agent_of, configure, shows
 from netconf import wait_for
 from service_manager import IN_A_GUEST, SOCKET, booted
-from test_sandbox import agent_of, configure, shows
 
 pytestmark = [pytest.mark.kernel, pytest.mark.release, IN_A_GUEST]
 

@@ -13,12 +13,12 @@ from cli import noria
 from daemon import SANITIZED, free_port, make_certificate
 from director import director, directors
 from health import QUICK, Listener, check, checked, health, status, wait_state
+from kit.metrics import settings
+from kit.snmp import wait_for_snmp
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import real, server, servers, stays, wait_for
 from processes import children, hold, status_of
 from status_page import fetch
-from test_metrics import settings
-from test_snmp import wait_for_snmp
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from verdict import Verdict, wait_until_well
 from vrrp import instance, vrrp
 

@@ -8,9 +8,9 @@ import select
 
 import pytest
 
+from kit.watches import error_of, fixture_node, fixture_started  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
 from restconf import DATA, HASH, JSON, REAL, VS, WEB
-from test_watch_operator import error_of, fixture_node, fixture_started  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.threads
 

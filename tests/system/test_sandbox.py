@@ -9,9 +9,10 @@ import pytest
 
 from cli import advice_of, noria
 from daemon import SOURCE
+from kit.importer import run as import_file
+from kit.sandbox import agent_of, attempt, configure, shows
 from netconf import wait_for
 from service_manager import IN_A_GUEST, SOCKET, booted
-from test_import import run as import_file
 
 pytestmark = [pytest.mark.kernel, IN_A_GUEST]
 
@@ -60,30 +61,13 @@ def fixture_node():
         subprocess.run(["ip", "link", "delete", "sand0"], check=False)
 
 
-def attempt(*lines):
-    return noria(SOCKET, "configure", text="\n".join([*lines, "commit\n"]))
-
-
-def configure(*lines):
-    result = attempt(*lines)
-    assert result.status == 0, result.err
-
-
 def write_script(node, path, text):
     node("sh", "-c", 'printf "#!/bin/sh\\n%s\\n" "$1" >"$0"; chmod 755 "$0"', path, text)
-
-
-def shows(path, text):
-    return wait_for(lambda: text in noria(SOCKET, "show", path).out, f"{text} in {path}", pause=0.5)
 
 
 def scrape():
     with urllib.request.urlopen("http://127.0.0.1:9830/metrics", timeout=30) as page:
         return page.read().decode()
-
-
-def agent_of(node):
-    return node("systemctl", "show", "-P", "MainPID", "noriad")
 
 
 def failed_hooks():

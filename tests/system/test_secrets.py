@@ -21,13 +21,13 @@ from cli import noria
 from cluster import CLUSTER
 from daemon import AGENT, SOURCE, free_port, nacm
 from health import check, health
+from kit.snmp import snmp, wait_for_snmp
+from kit.ssh import hash_of
 from netconf import RpcError, real, server, servers, wait_for
 from processes import children
 from restconf import settings
 from schema_nodes import schema_secrets
 from shared_storage import storage
-from test_ssh import hash_of
-from test_snmp import snmp, wait_for_snmp
 from volume import resource, volumes
 from vrrp import instance, vrrp
 

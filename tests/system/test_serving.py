@@ -6,9 +6,9 @@ import pytest
 
 from cli import noria
 from health import QUICK, Listener, check, health, wait_state
+from kit.ipvs import table
+from kit.resource_agents import fixture_agents, run  # noqa: F401 (a fixture)
 from netconf import BASE, SERVERS, RpcError, item, items, real, server, servers, wait_for
-from test_cluster_agents import fixture_agents, run  # noqa: F401 - a fixture
-from test_ipvs import table
 
 pytestmark = pytest.mark.kernel
 

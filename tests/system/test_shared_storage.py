@@ -8,12 +8,12 @@ import pytest
 
 from cli import noria
 from daemon import free_port
+from kit.metrics import settings
+from kit.snmp import wait_for_snmp
 from munin import Node as Munin
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from status_page import TOKEN, Words, page
-from test_metrics import settings
-from test_snmp import wait_for_snmp
 from volume import run
 
 pytestmark = pytest.mark.kernel

@@ -7,13 +7,12 @@ import pathlib
 import platform
 import signal
 import subprocess
-import threading
 import time
 
 import pytest
 
 from cli import advice_of, follow_advice
-from faults import steps_traced
+from kit.storage import storing
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import REMOVAL, WeakDisk, confirmed, make_disk, resource, run, volumes
@@ -40,26 +39,6 @@ def fixture_node(tmp_path):
     subprocess.run(["vgchange", "-an"], check=False, capture_output=True)
     subprocess.run(["dmsetup", "remove", "weak"], check=False, capture_output=True)
     subprocess.run(["losetup", "--detach-all"], check=False)
-
-
-@contextlib.contextmanager
-def storing(node, content, applied):
-    """Edit running, and wait until it is applied; it waits for the disk then, until the end."""
-    def edit(content):
-        with node.daemon.session(timeout=60) as session:
-            session.edit(content, target="running")
-
-    def edit_first():
-        with contextlib.suppress(EOFError):  # the agent is killed
-            edit(content)
-
-    # Before the write: a record that is written counts at the next start, synchronised or not.
-    with steps_traced(node.daemon, ("delay_enter=5000000", "write", 1)):
-        first = threading.Thread(target=edit_first)
-        first.start()
-        wait_for(applied, "the change to be applied")
-        yield edit
-        first.join()
 
 
 def test_an_order_minds_a_commit_that_is_being_stored(node, tmp_path):

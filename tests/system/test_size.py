@@ -6,8 +6,8 @@ import re
 import pytest
 
 from daemon import Daemon
+from kit.snmp import snmp, walk
 from netconf import real, server, servers, wait_for
-from test_snmp import snmp, walk
 
 SERVERS, REALS = 5000, 4
 VIRTUAL, REAL = ".1.3.6.1.4.1.9586.100.5.3.3.1", ".1.3.6.1.4.1.9586.100.5.3.4.1"

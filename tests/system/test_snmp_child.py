@@ -7,13 +7,13 @@ import socket
 import pytest
 
 from daemon import free_port
+from kit.snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
+from kit.snmp_traps import (COLD_START, SELF_TEST, fixture_receivers,  # noqa: F401 (a fixture)
+                            self_test, target)
+from kit.snmp_users import agent, user, v3
 from netconf import wait_for
 from processes import assert_without_rights, children, status_of
 from snmp_packet import GET, GETNEXT, NOTHING, answer_of, message
-from test_snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
-from test_snmp_notify import (COLD_START, SELF_TEST, fixture_receivers,  # noqa: F401
-                              self_test, target)
-from test_snmp_users import agent, user, v3
 
 pytestmark = pytest.mark.confined
 

@@ -13,10 +13,10 @@ import pytest
 import yaml
 
 import cli
+from kit.importer import run as run_import
+from kit.vrrp_mibs import keepalived
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import wait_for
-from test_import import run as run_import
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
-from test_vrrp_mibs import keepalived
 from zabbix import running
 
 EXPORTER, GENERATOR = "prometheus-snmp-exporter", "prometheus-snmp-generator"

@@ -8,8 +8,8 @@ import pytest
 
 from daemon import AGENT, Daemon
 from host_mibs import MIB_2, SUBTREES, UCD, host_mibs, snmpd, typed_walk
+from kit.snmp import is_silent, run, snmp, wait_for_snmp, walk
 from netconf import wait_for
-from test_snmp import is_silent, run, snmp, wait_for_snmp, walk
 
 UP_TIME, IN_PACKETS, MEMORY = f"{MIB_2}.1.3.0", f"{MIB_2}.11.1.0", f"{UCD}.4.5.0"
 DISK = f"{UCD}.9.1"

@@ -12,11 +12,11 @@ import time
 import pytest
 
 from daemon import free_port
+from kit.snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
+from kit.snmp_users import agent, user, v3
 from netconf import wait_for
 from snmp_packet import (GAUGE, GET, GETBULK, NOTHING, SET, SEQUENCE, STRING, ask, integer, message,
                          message_v3, oid, parts, pdu, tlv)
-from test_snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
-from test_snmp_users import agent, user, v3
 
 BAD_COMMUNITIES, BAD_USES, PARSE_ERRORS = (f".1.3.6.1.2.1.11.{n}.0" for n in (4, 5, 6))
 UNKNOWN_USERS, WRONG_DIGESTS = ".1.3.6.1.6.3.15.1.1.3.0", ".1.3.6.1.6.3.15.1.1.5.0"

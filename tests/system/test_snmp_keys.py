@@ -4,12 +4,12 @@
 from pysnmp import hlapi
 
 from cli import noria
+from kit.commands import do, refused
+from kit.snmp import AGENT_VERSION, NORIA, patiently, run, wait_for_snmp
+from kit.snmp_manager import Manager
+from kit.snmp_traps import SELF_TEST, fixture_receivers, self_test  # noqa: F401 (a fixture)
+from kit.snmp_users import AUTH, PRIVACY, agent, fixture_daemon, reads  # noqa: F401 (a fixture)
 from netconf import wait_for
-from test_cli_words import do, refused
-from test_snmp import AGENT_VERSION, NORIA, patiently, run, wait_for_snmp
-from test_snmp_notify import SELF_TEST, fixture_receivers, self_test  # noqa: F401 (a fixture)
-from test_snmp_pysnmp import Manager
-from test_snmp_users import AUTH, PRIVACY, agent, fixture_daemon, reads  # noqa: F401 (a fixture)
 
 CIPHERS = {"AES-192": hlapi.usmAesBlumenthalCfb192Protocol,
            "AES-256": hlapi.usmAesBlumenthalCfb256Protocol,

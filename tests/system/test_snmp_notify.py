@@ -8,91 +8,20 @@ import time
 
 import pytest
 
-from daemon import AGENT, free_port, nacm
 from health import QUICK, Listener, check, checked, health, wait_state
+from kit.snmp import AGENT_VERSION, NORIA, Snmpd, snmp, subagent_of, wait_for_snmp, walk
+from kit.snmp_traps import (ALARM_CLEARED, ALARM_RAISED, BACKEND_DOWN,  # noqa: F401 (fixtures)
+                            BACKEND_UP, COLD_START, CONFIG_CHANGED, SELF_TEST, TRAPS,
+                            fixture_daemon, fixture_receivers, self_test, target)
+from kit.snmp_users import AUTH, PRIVACY, agent, keys, user, v3
 from netconf import RpcError, item, items, real, server, servers, wait_for
-from test_snmp import AGENT_VERSION, NORIA, Snmpd, snmp, subagent_of, wait_for_snmp, walk
-from test_snmp_users import AUTH, PRIVACY, agent, keys, user, v3
 from vrrp import action, instance, vrrp
 
-TRAPS = ".1.3.6.1.4.1.32473.1.0"
 OBJECTS = ".1.3.6.1.4.1.32473.1.1.8"
-CONFIG_CHANGED, BACKEND_UP, BACKEND_DOWN, ALARM_RAISED, ALARM_CLEARED, SELF_TEST = 2, 3, 4, 9, 10, 11
 DOWN = 6  # noriaRealServerDown
 RESOURCE_ORDER = 13
 ALARMS, HISTORY = f"{NORIA}.7.1.1", f"{NORIA}.7.2.1"
-COLD_START = ".1.3.6.1.6.3.1.1.5.1"
 SO_RCVBUFFORCE = 33  # asm-generic/socket.h
-
-
-class Receiver:
-    """snmptrapd."""
-
-    def __init__(self, folder, configuration="authCommunity log public\n"):
-        self.port = free_port(socket.SOCK_DGRAM)
-        self.file = folder / "traps"
-        (folder / "snmptrapd.conf").write_text(
-            "doNotLogTraps no\n" + configuration + "format2 TRAP %P|%v\\n\n")
-        self.folder = folder
-        self.file.touch()
-        self.process = None
-
-    def start(self):
-        with open(self.file, "ab") as out:
-            self.process = subprocess.Popen(
-                ["snmptrapd", "-f", "-Lo", "-On", "-C", "-c", self.folder / "snmptrapd.conf",
-                 f"udp:127.0.0.1:{self.port}"], stdout=out, stderr=out,
-                env={"SNMP_PERSISTENT_DIR": str(self.folder / "persistent"), "PATH":
-                     "/usr/sbin:/usr/bin", "MIBS": ""})
-        hexa = f":{self.port:04X} "
-        wait_for(lambda: hexa in open("/proc/net/udp", encoding="ascii").read(), "snmptrapd")
-        return self
-
-    def stop(self):
-        self.process.terminate()
-        self.process.wait(10)
-
-    def got(self, number):
-        return [line for line in self.file.read_text(errors="replace").splitlines()
-                if f"OID: {TRAPS}.{number}\t" in line]
-
-    def wait(self, number, count=1):
-        return wait_for(lambda: len(self.got(number)) >= count and self.got(number),
-                        f"notification {number}; there are {self.file.read_text()[-3000:]}")
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(start=False, null="all")
-    daemon.config.write_text(daemon.default_configuration() + nacm())
-    daemon.start()
-    wait_for_snmp(daemon)
-    return daemon
-
-
-@pytest.fixture(name="receivers")
-def fixture_receivers(tmp_path):
-    made = []
-
-    def make(*arguments):
-        folder = tmp_path / f"receiver{len(made)}"
-        folder.mkdir()
-        made.append(Receiver(folder, *arguments))
-        return made[-1]
-
-    yield make
-    for receiver in made:
-        if receiver.process:
-            receiver.stop()
-
-
-def target(port, more="<community>public</community>"):
-    return (f"<target><name>nms</name><address>127.0.0.1</address><port>{port}</port>{more}"
-            "</target>")
-
-
-def self_test(session, message):
-    session.rpc(f'<emit-self-test xmlns="{AGENT}"><message>{message}</message></emit-self-test>')
 
 
 @pytest.mark.loopback

@@ -4,12 +4,12 @@ import bisect
 
 import pytest
 
+from kit.snmp import (AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, Snmpd, run, snmp, subagent_of,
+                      wait_for_snmp)
+from kit.snmp_traps import self_test
+from kit.snmp_users import agent
 from netconf import wait_for
 from snmp_packet import (GET, GETBULK, GETNEXT, NOTHING, answer_of, ask, message, message_v3, pdu)
-from test_snmp import (AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, Snmpd, run, snmp, subagent_of,
-                       wait_for_snmp)
-from test_snmp_notify import self_test
-from test_snmp_users import agent
 
 KEEPALIVED, LOG = ".1.3.6.1.4.1.9586.100.5", ".1.3.6.1.2.1.92"
 SERVERS_HERE = f"{NORIA}.2"  # nothing comes and goes there

@@ -6,10 +6,9 @@ import agentx_master as agentx
 from daemon import AGENT, nacm
 from group import Network
 from group_sync import DELETE, SYNC, bare, edit, in_sync, running, server, weight
+from kit.device_groups import value
+from kit.snmp import NORIA, REAL, behind, run
 from netconf import wait_for
-from test_group_rows import value
-from test_snmp import NORIA, REAL, run
-from test_snmp_set import behind
 from vrrp import VRRP, Node, instance, vrrp
 
 WEB = "/noria-vrrp:vrrp/instance[name='web']/"

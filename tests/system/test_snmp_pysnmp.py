@@ -6,8 +6,9 @@ from pysnmp.proto.rfc1902 import Counter64, Gauge32, OctetString
 from pysnmp.smi.rfc1902 import ObjectIdentity, ObjectType
 
 from daemon import nacm
-from test_snmp import AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, snmp, wait_for_snmp
-from test_snmp_users import AUTH, PRIVACY, agent, user
+from kit.snmp import AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, snmp, wait_for_snmp
+from kit.snmp_manager import Manager
+from kit.snmp_users import AUTH, PRIVACY, agent, user
 
 V2C = hlapi.CommunityData("public", mpModel=1)
 ANN = hlapi.UsmUserData("ann", AUTH, PRIVACY, authProtocol=hlapi.usmHMAC192SHA256AuthProtocol,
@@ -21,33 +22,6 @@ def fixture_daemon(daemon_factory):
     daemon.start()
     wait_for_snmp(daemon)
     return daemon
-
-
-class Manager:
-    """An engine of pysnmp, and who it is."""
-
-    def __init__(self, port, identity):
-        self.engine = hlapi.SnmpEngine()
-        self.identity = identity
-        self.target = hlapi.UdpTransportTarget(("127.0.0.1", port), timeout=5, retries=1)
-
-    def ask(self, command, *arguments, **options):
-        for error, status, index, variables in command(
-                self.engine, self.identity, self.target, hlapi.ContextData(), *arguments,
-                lookupMib=False, **options):
-            assert not error, error
-            yield int(status), int(index), variables
-
-    def walk(self, name):
-        """{OID: value} below one, by requests for many."""
-        return {str(oid): value for _, _, variables in self.ask(
-            hlapi.bulkCmd, 0, 25, ObjectType(ObjectIdentity(name.lstrip("."))),
-            lexicographicMode=False) for oid, value in variables}
-
-    def set(self, *variables):
-        """(error-status, error-index)"""
-        return next(self.ask(hlapi.setCmd, *(ObjectType(ObjectIdentity(name.lstrip(".")), value)
-                                             for name, value in variables)))[:2]
 
 
 @pytest.mark.parametrize("identity", [V2C, ANN], ids=["v2c", "v3"])

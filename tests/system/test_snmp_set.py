@@ -7,15 +7,15 @@ import pytest
 
 import agentx_master as agentx
 from daemon import AGENT, free_port, nacm
+from kit.snmp import (COMMIT_FAILED, ENABLED, NO_ACCESS, NO_CREATION, REAL, VIRTUAL, WEIGHT,
+                      WRONG_TYPE, WRONG_VALUE, Snmpd, behind, put, rows, send, snmp, subagent_of,
+                      wait_for_snmp, walk)
 from netconf import real, server, servers, wait_for
 from snmp_packet import GAUGE, SET, exchange, integer, message
-from test_snmp import REAL, VIRTUAL, Snmpd, snmp, subagent_of, wait_for_snmp, walk
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 
-NO_ACCESS, WRONG_TYPE, WRONG_VALUE, NO_CREATION, COMMIT_FAILED, UNDO_FAILED = 6, 7, 10, 11, 14, 15
 RESOURCE_UNAVAILABLE, NOT_WRITABLE = 13, 17
-ENABLED, WEIGHT = 7, 8
 WEB = servers(server("web", real("10.0.0.1", 80, "<weight>3</weight>") + real("10.0.0.2", 80),
                      "192.0.2.1", 80))
 WRITERS = ("<community><name>writer</name><write-as>admin</write-as></community>"
@@ -30,18 +30,6 @@ def fixture_daemon(daemon_factory):
     daemon.start()
     wait_for_snmp(daemon)
     return daemon
-
-
-def rows(daemon, table=REAL):
-    return list(walk(daemon.snmp_port, f"{table}.{WEIGHT if table == REAL else 4}"))
-
-
-def put(daemon, *variables, community="writer"):
-    return snmp("snmpset", daemon.snmp_port, *variables, community=community)
-
-
-def send(daemon, *bindings, community="writer"):
-    return exchange(daemon.snmp_port, message(SET, bindings, community))
 
 
 def weights(session):
@@ -245,15 +233,6 @@ def test_values_are_set_through_a_master_agent(daemon, tmp_path):
             assert exchange(port, message(SET, [(weight, integer(6, GAUGE)), (other, integer(1))],
                                           "writer"))[0] != 0
             assert weights(session)[0] == "5"
-
-
-def behind(session, path):
-    """A master agent that the daemon has registered all its tables with."""
-    master = agentx.Master(path)
-    session.set(f'<snmp-agent xmlns="{AGENT}"><mode>agentx</mode><agentx-socket>{path}'
-                "</agentx-socket><agentx-write-as>admin</agentx-write-as></snmp-agent>")
-    assert master.registered.wait(30)
-    return master
 
 
 def try_weight(master, transaction, row, weight):

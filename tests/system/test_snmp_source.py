@@ -10,9 +10,9 @@ from daemon import nacm
 from ecmp import socket_in
 from group import fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import in_sync
+from kit.snmp_traps import fixture_daemon, self_test  # noqa: F401 (a fixture)
+from kit.snmp_users import agent
 from netconf import RpcError, wait_for
-from test_snmp_notify import fixture_daemon, self_test  # noqa: F401 (a fixture)
-from test_snmp_users import agent
 
 pytestmark = pytest.mark.sanitized
 

@@ -6,13 +6,12 @@ import pytest
 
 from daemon import AGENT, free_port
 from health import QUICK, Listener, check, health, wait_state
+from kit.snmp import AGENT_VERSION, DIRECTOR, NORIA, REAL, VIRTUAL, run, snmp, wait_for_snmp, walk
 from netconf import real, server, servers, wait_for
-from test_snmp import AGENT_VERSION, NORIA, REAL, VIRTUAL, run, snmp, wait_for_snmp, walk
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 
 CHECK = f"{NORIA}.3.1.1"
-DIRECTOR = f"{NORIA}.9.1.1"
 SCALARS = f"{NORIA}.1"
 IF_DESCR, HR_MEMORY = ".1.3.6.1.2.1.2.2.1.2", ".1.3.6.1.2.1.25.2.2.0"
 

@@ -3,8 +3,8 @@
 import pytest
 
 from health import QUICK, Listener, check, health
+from kit.ipvs import table
 from netconf import real, server, servers, stays, wait_for
-from test_ipvs import table
 
 pytestmark = pytest.mark.kernel
 

@@ -6,56 +6,16 @@ import time
 
 import paramiko
 import pytest
-from ncclient import manager
 from ncclient.operations import RPCError
 from ncclient.transport.errors import AuthenticationError
 from ncclient.transport.parser import DefaultXMLParser
 
-from daemon import AGENT, PERMIT_ADMIN
+from daemon import AGENT
+from kit.ssh import (PASSWORD, connect, fixture_daemon, fixture_keys,  # noqa: F401 (fixtures)
+                     hash_of)
 from netconf import BASE, END, item, items, wait_for
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
-
-PASSWORD = "correct horse"
-
-
-def hash_of(password):
-    return subprocess.run(["openssl", "passwd", "-6", password], check=True, capture_output=True,
-                          text=True).stdout.strip()
-
-
-def keygen(path, kind):
-    bits = {"rsa": ["-b", "2048"], "ecdsa": ["-b", "256"]}.get(kind, [])
-    subprocess.run(["ssh-keygen", "-q", "-t", kind, *bits, "-N", "", "-f", path], check=True)
-    return path.with_suffix(".pub").read_text().strip()
-
-
-@pytest.fixture(name="keys", scope="module")
-def fixture_keys(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("keys")
-    return {kind: (folder / kind, keygen(folder / kind, kind))
-            for kind in ("ed25519", "ecdsa", "rsa", "stranger")
-            if kind != "stranger"} | {"stranger": (folder / "stranger",
-                                                   keygen(folder / "stranger", "ed25519"))}
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory, keys):
-    daemon = daemon_factory(start=False, null=True)
-    authorized = "".join(f"<authorized-key>{keys[kind][1]}</authorized-key>"
-                         for kind in ("ed25519", "ecdsa", "rsa"))
-    daemon.config.write_text(daemon.default_configuration(
-        f"<user><name>admin</name><password>{hash_of(PASSWORD)}</password>{authorized}</user>"
-        f"<user><name>keyless</name></user>") + PERMIT_ADMIN)
-    return daemon.start()
-
-
-def connect(daemon, **options):
-    """With a key, too, ncclient of Debian 13 wants a password."""
-    options = {"username": "admin", "password": "", "allow_agent": False,
-               "look_for_keys": False} | options
-    return manager.connect(host="127.0.0.1", port=daemon.ssh_port, hostkey_verify=False,
-                           timeout=120, **options)
 
 
 @pytest.mark.parametrize("kind", ["ed25519", "ecdsa", "rsa"])

@@ -6,9 +6,9 @@ import signal
 import pytest
 
 from daemon import PERMIT_ADMIN
+from kit.ssh import PASSWORD, connect, hash_of
 from netconf import wait_for
 from processes import assert_without_rights, children, status_of
-from test_ssh import PASSWORD, connect, hash_of
 
 pytestmark = pytest.mark.confined
 

@@ -12,9 +12,9 @@ import pytest
 from daemon import AGENT, PERMIT_ADMIN
 from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import call, edit
+from kit.notifications import self_test
+from kit.ssh import PASSWORD, fixture_daemon, fixture_keys  # noqa: F401 (fixtures)
 from netconf import BASE, wait_for
-from test_notifications import self_test
-from test_ssh import PASSWORD, fixture_daemon, fixture_keys  # noqa: F401 (fixtures)
 
 HELLO = (f'<hello xmlns="{BASE}"><capabilities><capability>urn:ietf:params:netconf:base:1.0'
          "</capability></capabilities></hello>]]>]]>")

@@ -6,9 +6,9 @@ import time
 
 import pytest
 
+from director import director, directors
 from ipvs_netlink import Monitor
 from netconf import real, server, servers, wait_for
-from test_directors import director, directors
 
 pytestmark = pytest.mark.kernel
 

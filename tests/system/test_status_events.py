@@ -8,12 +8,10 @@ import pytest
 
 from cli import noria
 from health import QUICK, Listener, check, checked, wait_state
+from kit.alarms import AGES
+from kit.notifications import Subscriber
 from netconf import wait_for
-from test_notifications import Subscriber
 from verdict import Verdict, wait_until_well
-
-AGES = ('<filter type="subtree"><metrics xmlns="urn:noria:yang:noria-metrics"><metric>'
-        "<name>order-age-seconds</name></metric></metrics></filter>")
 
 
 @pytest.fixture(name="agent")

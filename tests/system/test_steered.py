@@ -6,17 +6,14 @@ import time
 
 import pytest
 
-from daemon import SANITIZED
 from director import director, directors
 from health import health, status
+from kit.ipvs import SERVICES, weights
+from kit.steering import judge, verdict
 from netconf import RpcError, item, items, real, server, servers, wait_for
-from test_ipvs import table
-from test_steering import judge, verdict
 
 pytestmark = pytest.mark.kernel
 
-# A sanitizer needs more memory than a guest has for as many as a director serves.
-SERVICES = 500 if SANITIZED else 2500
 SORRY = ("<sorry-server><address>10.0.9.1</address><port>8080</port><weight>4</weight>"
          "</sorry-server>")
 WEB = server("web", real("10.0.0.1", 80, "<weight>3</weight>") + real("10.0.0.2", 80),
@@ -29,10 +26,6 @@ def fixture_daemon(ipvs, daemon_factory):
     with daemon.session() as session:
         session.set(servers(WEB))
     return daemon
-
-
-def weights(ipvs, service="192.0.2.1:80"):
-    return {name: weight for name, (_, weight) in table(ipvs)[("TCP", service)][1].items()}
 
 
 def reaches(ipvs, wanted, service="192.0.2.1:80"):

@@ -1,12 +1,11 @@
 """Verdicts on real servers, with the null backend in the place of health checks and of the kernel."""
 
-import re
 import time
-import xml.etree.ElementTree as ElementTree
 
 import pytest
 
-from netconf import NULL, SERVERS, RpcError, real, server, servers, wait_for
+from kit.steering import OPERATIONS, act, judge, order_of, quorum_lost, sum_of, verdict
+from netconf import RpcError, real, server, servers, wait_for
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 
@@ -19,57 +18,6 @@ def fixture_daemon(daemon_factory):
     with daemon.session() as session:
         session.set(servers(WEB))
     return daemon
-
-
-def verdict(address, health, port=80, name="web", more=""):
-    return (f"<verdict><virtual-server>{name}</virtual-server><address>{address}</address>"
-            f"<port>{port}</port><health>{health}</health>{more}</verdict>")
-
-
-def judge(session, content):
-    session.rpc(f'<judge xmlns="{NULL}">{content}</judge>')
-
-
-def sum_of(session, address, port=80, name="web"):
-    """Weight, or None for absent; -1 is as configured."""
-    reply = session.rpc(f'<sum xmlns="{NULL}"><virtual-server>{name}</virtual-server>'
-                        f"<address>{address}</address><port>{port}</port></sum>")
-    value = {name: text for name, text in re.findall(r"<(?:\w+:)?([a-z-]+)[^>]*>([^<]+)<", reply)}
-    return int(value["weight"]) if value["present"] == "true" else None
-
-
-def quorum_lost(session, name="web"):
-    reply = session.rpc(f'<sum xmlns="{NULL}"><virtual-server>{name}</virtual-server>'
-                        "<address>10.0.0.1</address><port>80</port></sum>")
-    return re.search(r"quorum-lost[^>]*>(\w+)<", reply).group(1) == "true"
-
-
-OPERATIONS = "urn:noria:yang:noria-operations"
-
-
-def action_on(action, address, content="", port=80, name="web"):
-    """An action on a real server, or, without an address, on its virtual server."""
-    action = f'<{action} xmlns="{OPERATIONS}">{content}</{action}>'
-    target = action if address is None else (f"<real-server><address>{address}</address>"
-                                             f"<port>{port}</port>{action}</real-server>")
-    return ('<action xmlns="urn:ietf:params:xml:ns:yang:1">'
-            f'<virtual-servers xmlns="{SERVERS}"><virtual-server><name>{name}</name>'
-            f"{target}</virtual-server></virtual-servers></action>")
-
-
-def act(session, *arguments, **options):
-    """Invoke an action."""
-    return session.rpc(action_on(*arguments, **options))
-
-
-def order_of(session, address, port=80, name="web"):
-    """The leaves of the order on a real server."""
-    root = ElementTree.fromstring(f"<x>{session.data('get')}</x>")
-    for element in root.iter():
-        element.tag = element.tag.split("}")[-1]
-    found = root.find(f"virtual-servers/virtual-server[name='{name}']"
-                      f"/real-server[address='{address}'][port='{port}']/order")
-    return {leaf.tag: leaf.text for leaf in found} if found is not None else {}
 
 
 def test_a_verdict_holds_for_its_real_server(session):

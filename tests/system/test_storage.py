@@ -11,17 +11,10 @@ import time
 import pytest
 
 from faults import fill, small_disk
+from kit.datastores import active
 from netconf import RpcError, item, items, wait_for
 
 pytestmark = pytest.mark.threads
-
-
-def active(session, kind):
-    """The text of the active alarm of a type, or None."""
-    rows = zip(*[session.get(f"alarms/alarm-list/alarm/{name}")
-                 for name in ("alarm-type-id", "is-cleared", "alarm-text")])
-    return next((text for type_, cleared, text in rows
-                 if type_.endswith(kind) and cleared == "false"), None)
 
 
 def test_what_was_not_committed_is_not_kept(daemon):

@@ -15,9 +15,9 @@ import sanitizer
 from daemon import AGENT, nacm
 from group import Member, Network
 from group_sync import in_sync
+from kit.ssh import hash_of, keygen
 from netconf import BASE, SERVERS, real, server, servers, wait_for
 from playbooks import fleet_player, play_of
-from test_ssh import hash_of, keygen
 
 PASSWORD = "correct horse"
 SET_WEIGHT = "set virtual-server web real-server 10.0.0.1 80 weight"

@@ -8,10 +8,10 @@ import subprocess
 import pytest
 
 from health import check, health
+from kit.drains import ECHO, ONE, TWO
+from kit.steering import act, order_of
+from kit.traffic import CLEANUP, set_up_network
 from netconf import real, server, servers, stays, wait_for
-from test_drains import ECHO, ONE, TWO
-from test_steering import act, order_of
-from test_traffic import CLEANUP, set_up_network
 
 pytestmark = pytest.mark.kernel
 

@@ -5,10 +5,10 @@ import contextlib
 
 import pytest
 
+from kit.pairs import ADDRESS, directors, refusal
+from kit.proxies import clients, commit_example, start_proxy, start_python, wait_for_master
 from netconf import stays, wait_for
 from sync_table import peer_answers
-from test_proxies import clients, commit_example, start_proxy, start_python, wait_for_master
-from test_readiness import ADDRESS, directors, refusal
 from vrrp import run
 
 pytestmark = pytest.mark.kernel

@@ -8,12 +8,12 @@ import pytest
 from bridge_hosts import REAL
 from cli import noria
 from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows
+from kit.connection_sync import (INSTANCE, LARGE, PREFERRED, WEB,  # noqa: F401 (a fixture)
+                                 find_learning, fixture_waiting)
+from kit.failover import commit, inside, runs_daemon
+from kit.pairs import ADDRESS, directors, instance, refusal
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
-from test_failover_recipes import commit, inside, runs_daemon
-from test_failover_table import INSTANCE, WEB, fixture_waiting  # noqa: F401 - a fixture
-from test_readiness import ADDRESS, directors, instance, refusal
-from test_traffic_table import LARGE, PREFERRED, find_learning
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
 from vrrp import ADDRESS as VIRTUAL
 from vrrp import run
 

@@ -8,22 +8,20 @@ import pytest
 from bridge_hosts import REAL
 from cli import noria
 from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows
+from kit.connection_sync import (ADDRESS6, CLIENT, INSTANCE, LARGE, PREFERRED, find_learning,
+                                 read_counters)
+from kit.failover import KEEPING, commit, host, inside, runs_daemon
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
 from sync_table import entered
-from test_failover_recipes import KEEPING, commit, host, inside, runs_daemon
-from test_failover_table import ADDRESS6, CLIENT, INSTANCE, read_counters
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 - fixtures
-from verdict import Verdict
 from vrrp import ADDRESS, run
 
 pytestmark = pytest.mark.kernel
 
-LARGE = 21000
 SERVERS = "".join(f"set virtual-server {words}\n" for words in (
     *(f"p{port} address {ADDRESS}:{port} forwarding-method dr real-server {REAL}:{port}"
       for port in (IDLE_PORT, SHORT_PORT)),
     f"six address [{ADDRESS6}]:53 protocol udp real-server [2001:db8:7::1]:53", "six persistence"))
-PREFERRED = "set vrrp instance web priority 150\n"
 
 
 @pytest.fixture(name="busy")
@@ -78,8 +76,3 @@ def test_traffic_table_stays_incomplete_while_the_link_drops_datagrams(nodes, bu
     flows.add_idle(100)
     wait_for(standby.holds, "the preemption", pause=0.5)
     assert count_flows(standby.name, IDLE_PORT) == flows.idle
-
-
-def find_learning(node):
-    with node.daemon.session() as session:
-        return str(Verdict(session).find("vrrp-learning"))

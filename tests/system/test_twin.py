@@ -5,15 +5,14 @@ figure and the faulty one.
 """
 
 import json
-import pathlib
 import runpy
 import subprocess
 import sys
-import tempfile
 
 import pytest
 
 from daemon import BUILD, SOURCE
+from kit.twin import fixture_folder  # noqa: F401 (a fixture)
 
 # The highest figures, by kind and side, and by event. 'outage' is the longest one, in seconds.
 LIMITS = {
@@ -38,13 +37,6 @@ def find_excesses(result, limits):
     figures = {**result, "outage": outage}
     return [f"{name} is {figures[name]:g}, over {most}" for name, most in limits.items()
             if figures[name] > most]
-
-
-@pytest.fixture(name="folder")
-def fixture_folder():
-    """pytest's own folder has too long a path for the sockets of the guests."""
-    with tempfile.TemporaryDirectory(prefix="twin.", dir="/tmp") as name:
-        yield pathlib.Path(name)
 
 
 @pytest.mark.guests

@@ -11,7 +11,7 @@ import sys
 import pytest
 
 from daemon import BUILD, SOURCE
-from test_twin import fixture_folder  # noqa: F401 (a fixture)
+from kit.twin import fixture_folder  # noqa: F401 (a fixture)
 
 # The most unserved seconds.
 LIMITS = {"service-cannot-start": 90, "service-ends-at-once": 90, "busy-move": 60,

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from daemon import BUILD, SOURCE
-from test_snmp import AGENT_VERSION, snmp, wait_for_snmp
+from kit.snmp import AGENT_VERSION, snmp, wait_for_snmp
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 

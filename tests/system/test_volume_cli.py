@@ -13,10 +13,10 @@ import pytest
 
 from cli import noria
 from daemon import free_port
+from kit.metrics import METRICS, fetch, values
+from kit.snmp import NORIA, wait_for_snmp, walk
 from netconf import wait_for
 from status_page import BEARER, TOKEN, page
-from test_metrics import METRICS, fetch, values
-from test_snmp import NORIA, wait_for_snmp, walk
 from verdict import Verdict
 from volume import REMOVAL, VolumeNode, confirmed, resource, run, volumes
 

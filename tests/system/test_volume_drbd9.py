@@ -10,7 +10,7 @@ import re
 
 import pytest
 
-from test_volume_local_peer import without_identity
+from kit.storage import without_identity
 from volume import confirmed, resource, run, volumes
 from volume_host import (DEVICE, OWN, REMOVE, SIZE, change, eventually, file_system, new_host,
                          volume)

@@ -13,8 +13,8 @@ import pytest
 
 from cli import noria
 from daemon import BUILD
+from kit.storage import storing
 from netconf import wait_for
-from test_shared_storage_faults import storing
 from volume import (MEGABYTE, REMOVAL, VOLUME, VolumeNode, WeakDisk, confirmed, resource, run,
                     volumes)
 from vrrp import instance, vrrp

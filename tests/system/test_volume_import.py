@@ -5,7 +5,7 @@ import platform
 
 import pytest
 
-import test_import
+from kit.importer import run as run_importer
 from netconf import wait_for
 from volume import REMOVAL, VolumeNode, run
 
@@ -28,7 +28,7 @@ def test_an_imported_volume_stays_in_use(tmp_path):
     file.write_text(CONFIGURATION.format(disk=node.disk("disk", 16), node=platform.node()))
     for words in (("create-md", "--force"), ("up",), ("primary", "--force")):
         run("drbdadm", "-c", str(file), *words, "data")
-    imported = test_import.run("drbd", file)
+    imported = run_importer("drbd", file)
     assert imported.returncode == 0, imported.stderr
     node.start()
     try:

@@ -8,6 +8,7 @@ import pathlib
 
 import pytest
 
+from kit.storage import without_identity
 from volume import confirmed, run
 from volume_host import fixture_host  # noqa: F401 (a fixture)
 from volume_host import (OVERWRITE, OWN, SIZE, alone, change, checksum, eventually,
@@ -50,19 +51,6 @@ def fixture_peer(host, tmp_path):
     run("ip", "address", "add", "127.0.0.2/8", "dev", "lo")
     yield drbdadm
     run("ip", "address", "del", "127.0.0.2/8", "dev", "lo")
-
-
-@contextlib.contextmanager
-def without_identity(tmp_path, *disks):
-    """The name of a loop device's file stands for a serial number."""
-    files = [f"/sys/block/{pathlib.Path(disk).name}/loop/backing_file" for disk in disks]
-    (tmp_path / "empty").touch()
-    for file in files:
-        run("mount", "--bind", tmp_path / "empty", file)
-    try:
-        yield
-    finally:
-        run("umount", *files)
 
 
 @pytest.mark.parametrize("identity", ["none", "serial number"])

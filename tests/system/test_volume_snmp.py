@@ -9,10 +9,10 @@ import subprocess
 import pytest
 
 from daemon import free_port
+from kit.metrics import METRICS, fetch, scrape
+from kit.snmp import NORIA, snmp, wait_for_snmp, walk
 from munin import Node
 from netconf import wait_for
-from test_metrics import METRICS, fetch, scrape
-from test_snmp import NORIA, snmp, wait_for_snmp, walk
 from volume import REMOVAL, VolumeNode, confirmed, resource, run, volumes
 
 pytestmark = pytest.mark.kernel

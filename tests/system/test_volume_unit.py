@@ -6,8 +6,8 @@ import shutil
 
 import pytest
 
+from kit.sandbox import as_the_unit, unit
 from shared_storage import StorageNode, file_system, group, logical, storage
-from test_operator import as_the_unit, unit
 from volume import REMOVAL, VolumeNode, confirmed, resource, volumes
 
 # What systemd does for ProtectSystem=strict, in the folders that drbdadm writes to.

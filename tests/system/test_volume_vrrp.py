@@ -6,37 +6,15 @@ import signal
 import pytest
 
 import vrrp
+from kit.volume_vrrp import (FOLLOWS, FOLLOWS_NOBODY, OPERATION,  # noqa: F401 (a fixture)
+                             fixture_node, instance)
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401
-from volume import REMOVAL, VOLUME, VolumeNode, run, volumes
+from volume import VOLUME, run, volumes
 
 pytestmark = pytest.mark.kernel
 
-OPERATION = 'xmlns:nc="urn:ietf:params:xml:ns:netconf:base:1.0" nc:operation="remove"'
-FOLLOWS = "<resource><name>r0</name><vrrp-instance>web</vrrp-instance></resource>"
-FOLLOWS_NOBODY = f"<resource><name>r0</name><vrrp-instance {OPERATION}/></resource>"
 TRACKS = f'<track-volume xmlns="{VOLUME}"><resource>r0</resource></track-volume>'
-
-
-@pytest.fixture(name="node")
-def fixture_node(tmp_path):
-    """A node with a volume that is secondary and has data."""
-    node = VolumeNode(tmp_path)
-    run("ip", "link", "add", "vr0", "type", "dummy")
-    run("ip", "link", "set", "vr0", "up", "multicast", "on")
-    run("ip", "address", "add", "10.9.0.7/24", "dev", "vr0")
-    node.start()
-    node.add_volume()
-    yield node
-    assert node.set(f'<vrrp xmlns="{vrrp.VRRP}" {OPERATION}/>' + volumes(FOLLOWS_NOBODY)) == ""
-    node.call("<secondary/>")
-    assert node.set(REMOVAL) == ""
-    node.stop()
-    run("ip", "link", "delete", "vr0")
-
-
-def instance(more=""):
-    return vrrp.vrrp(vrrp.instance(interface="vr0", more=more))
 
 
 def state_of_instance(node):

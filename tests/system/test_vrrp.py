@@ -12,60 +12,13 @@ from ncclient.operations import RPCError
 from ncclient.xml_ import to_ele
 
 from daemon import nacm
+from kit.access import HASH
+from kit.notifications import Subscriber
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
 from netconf import RpcError, wait_for
 from processes import children
-from test_notifications import Subscriber
-from test_operations import HASH
 from verdict import Verdict
-from vrrp import ADDRESS, VRRP, Node, action, instance, run, vrrp
-
-
-@pytest.fixture(name="bridge")
-def fixture_bridge():
-    name = f"br{os.getpid()}"
-    run("ip", "link", "add", name, "type", "bridge")
-    run("ip", "link", "set", name, "up")
-    yield name
-    run("ip", "link", "del", name)
-
-
-@pytest.fixture(name="nodes")
-def fixture_nodes(daemon_factory, bridge):
-    """Makes nodes on one bridge; configured by the tests."""
-    made = []
-
-    def make(number, null="all"):
-        node = Node(number, None)
-        port = node.port = f"v{number}-{os.getpid()}"
-        run("ip", "netns", "add", node.name)
-        made.append(node)
-        run("ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", node.name)
-        run("ip", "link", "set", port, "master", bridge, "up")
-        for command in (["link", "set", "lo", "up"], ["link", "set", "eth0", "up"],
-                        ["addr", "add", f"10.9.0.{10 + number}/24", "dev", "eth0"]):
-            run("ip", "-n", node.name, *command)
-        node.daemon = daemon_factory(null=null, prefix=["ip", "netns", "exec", node.name])
-        return node
-
-    yield make
-    for node in made:
-        if node.daemon:
-            node.daemon.stop()
-            node.kill_keepalived()
-        if node.port:
-            run("ip", "link", "del", node.port, check=False)
-        run("ip", "netns", "del", node.name)
-
-
-@pytest.fixture(name="pair")
-def fixture_pair(nodes):
-    """Two nodes with one virtual router; the first is its master."""
-    first, second = nodes(1), nodes(2)
-    first.set(instance(priority=150))
-    second.set(instance(priority=100))
-    wait_for(lambda: first.state() == "master" and second.state() == "backup", "the election")
-    assert first.holds() and not second.holds()
-    return first, second
+from vrrp import ADDRESS, VRRP, action, instance, run, vrrp
 
 
 def test_an_old_dump_does_not_bring_an_ended_fault_back(nodes):

@@ -5,8 +5,8 @@ import sys
 import pytest
 
 from cli import noria
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
-from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
 from vrrp import instance, run
 
 

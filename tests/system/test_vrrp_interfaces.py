@@ -4,8 +4,8 @@ import subprocess
 
 import pytest
 
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import wait_for
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 pylint: disable=unused-import
 from vrrp import ADDRESS, instance, run
 
 VIRTUAL_MAC = "00:00:5e:00:01:33"  # of IPv4, and the identifier 51

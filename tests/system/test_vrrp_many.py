@@ -10,11 +10,11 @@ from ncclient.operations import RPCError
 from ncclient.xml_ import to_ele
 
 from daemon import SANITIZED, nacm
+from kit.access import HASH
+from kit.pairs import directors, refusal
+from kit.planned_moves import leaf
 from move_clients import TAKE_BACK, by_collection
 from netconf import RpcError, wait_for
-from test_group_planned_moves import leaf
-from test_operations import HASH
-from test_readiness import directors, refusal
 from vrrp import VRRP, Node, action, instance, vrrp
 
 RULES = f"""<rule-list><name>operator</name><group>operator</group>

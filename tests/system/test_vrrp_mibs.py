@@ -1,25 +1,19 @@
 """VRRP by SNMP: each column of the VRRP tables of KEEPALIVED-MIB, VRRP-MIB and VRRPV3-MIB, held
 against a real keepalived that is configured alike; and NORIA-MIB's own tables."""
 
-import contextlib
 import re
 import shutil
-import socket
 import subprocess
 
 import pytest
 
-from daemon import free_port
+from kit.snmp_traps import Receiver  # noqa: F401 (a fixture)
+from kit.vrrp_mibs import KEEPALIVED_MIB, keepalived, walked
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import wait_for
-from test_snmp_notify import Receiver
-# pylint: disable-next=unused-import
-from test_vrrp import fixture_bridge, fixture_nodes
 from vrrp import run
 
-KEEPALIVED_MIB = ".1.3.6.1.4.1.9586.100.5.2"
 VRRP_MIB, VRRPV3_MIB = ".1.3.6.1.2.1.68", ".1.3.6.1.2.1.207"
-NORIA_VRRP = ".1.3.6.1.4.1.32473.1.1.4"
-INSTANCE = f"{KEEPALIVED_MIB}.3.1"
 
 KEEPALIVED = """
 global_defs {{
@@ -398,34 +392,6 @@ ADDED = {
 GROW = {*(f"v2.2.4.1.{column}" for column in (1, 2)), *(f"v3.1.2.5.1.{column}" for column in (1, 3)),
         "v2.1.3.1.13", "v3.1.1.1.1.12"}
 
-
-def inside(name, *command, **options):
-    return subprocess.run(["ip", "netns", "exec", name, *command], capture_output=True, text=True,
-                          timeout=60, check=False, **options)
-
-
-def decoded(value):
-    """Octets as text where they are printable, else as numbers."""
-    if not value.startswith("Hex-STRING: "):
-        return value
-    octets = bytes.fromhex(value.removeprefix("Hex-STRING: "))
-    text = octets.decode("ascii", "replace")
-    return text if text.isprintable() and "\ufffd" not in text else octets.hex(":")
-
-
-def walked(name, port, root):
-    """{the rest of the OID: type and value}; keepalived ends some walks with genErr."""
-    def attempt():
-        done = inside(name, "snmpbulkwalk", "-v", "2c", "-c", "public", "-t", "20", "-Onx",
-                      f"127.0.0.1:{port}", root)
-        return not done.returncode and done.stdout
-
-    text = re.sub(r"\n(?!\.)", " ", wait_for(attempt, f"a walk of {root}", 60))
-    lines = [line[len(root) + 1:].split(" = ", 1) for line in text.splitlines()
-             if line.startswith(root + ".")]
-    return {oid: decoded(value.strip()) for oid, value in lines}
-
-
 NAMES = {1: 2, 3: 2, 9: 2, 13: 2, 18: 2, 21: 2}  # tables, and their columns of a name
 OF_INSTANCE = {4: 1, 5: 2, 6: 3, 7: 3, 8: 25, 12: 2, 17: 2, 20: 2}  # a second part of the index
 OF_GROUP = {2: 2, 14: 1, 15: 2, 16: 2, 19: 2, 22: 2}  # is known by the column
@@ -463,44 +429,6 @@ def by_column(name, port):
             else:
                 columns.setdefault(f"{prefix}.{oid}", {})[0] = value
     return columns
-
-
-@contextlib.contextmanager
-def keepalived(node, folder, configuration, snmp=True, traps=None):
-    """A keepalived in a node, behind snmpd if it is to be; the port of the latter.
-
-    With an empty configuration, only snmpd runs.
-    """
-    folder.mkdir()
-    port, agentx = free_port(socket.SOCK_DGRAM), folder / "agentx"
-    sink = f"trap2sink 127.0.0.1:{traps} public\n" if traps else ""
-    (folder / "snmpd.conf").write_text(
-        f"master agentx\nagentXTimeout 20\nagentXSocket {agentx}\nrocommunity public\n{sink}"
-        f"agentAddress udp:127.0.0.1:{port}\n")
-    (folder / "keepalived.conf").write_text(configuration)
-    environment = {"SNMP_PERSISTENT_DIR": str(folder / "persistent"), "TMPDIR": str(folder),
-                   "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
-    prefix = ["ip", "netns", "exec", node]
-    processes = []
-    with open(folder / "log", "wb") as log:
-        options = {"stdout": log, "stderr": log, "env": environment}
-        if snmp:
-            processes.append(subprocess.Popen(
-                [*prefix, "snmpd", "-f", "-Lf", folder / "snmpd.log", "-C", "-c",
-                 folder / "snmpd.conf", "-p", folder / "pid"], **options))
-            wait_for(agentx.exists, "snmpd's socket")
-        if configuration:
-            processes.append(subprocess.Popen(
-                [*prefix, "keepalived", "-n", "-l", "-D", "-P",
-                 *(["-x", "-A", agentx] if snmp else []), "-f", folder / "keepalived.conf",
-                 "-p", folder / "keepalived.pid", "-r", folder / "vrrp.pid",
-                 "-b", folder / "bfd.pid"], **options))
-    try:
-        yield port
-    finally:
-        for process in reversed(processes):
-            process.terminate()
-            process.wait(20)
 
 
 def comparable(column, rows):

@@ -6,9 +6,9 @@ import signal
 
 import pytest
 
+from kit.keepalived_import import fixture_tell  # noqa: F401 (a fixture)
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
-from test_import_scripts import fixture_tell  # noqa: F401 (a fixture)
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from verdict import Verdict
 from vrrp import instance, run
 

@@ -4,9 +4,9 @@ import subprocess
 
 import pytest
 
+from kit.importer import run as run_import
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import RpcError, wait_for
-from test_import import run as run_import
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from vrrp import instance, run, vrrp
 
 

@@ -5,8 +5,8 @@ import subprocess
 import pytest
 
 from cli import noria
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import wait_for
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from vrrp import ADDRESS, instance, run
 
 ADDRESS_6 = "2001:db8::1"

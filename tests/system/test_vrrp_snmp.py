@@ -9,12 +9,11 @@ import pytest
 
 from daemon import free_port, nacm
 from director import director, directors
+from kit.importer import run as run_import
+from kit.snmp_users import agent
+from kit.vrrp_mibs import INSTANCE, NORIA_VRRP, inside, keepalived, walked
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
 from netconf import wait_for
-from test_import import run as run_import
-from test_snmp_users import agent
-# pylint: disable-next=unused-import
-from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair
-from test_vrrp_mibs import INSTANCE, NORIA_VRRP, inside, keepalived, walked
 from vrrp import VRRP, instance
 
 WRITER = "<community><name>writer</name><write-as>admin</write-as></community>"

@@ -6,10 +6,9 @@ import signal
 
 import pytest
 
+from kit.vrrp_nodes import (ALARMS, fixture_bridge, fixture_nodes, pid_of,  # noqa: F401 (fixtures)
+                            with_path)
 from netconf import wait_for
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
-from test_vrrp_status import ALARMS, pid_of
-from test_vrrp_tracking import with_path
 from verdict import Verdict, wait_until_well
 from vrrp import instance, run
 

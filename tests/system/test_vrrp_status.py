@@ -7,23 +7,17 @@ import signal
 import pytest
 
 from cli import noria
+from kit.vrrp_nodes import (ALARMS, fixture_bridge, fixture_nodes,  # noqa: F401 (fixtures)
+                            fixture_pair, pid_of, with_path)
 from netconf import stays, wait_for
-from test_vrrp import fixture_bridge, fixture_nodes, fixture_pair  # noqa: F401 (fixtures)
-from test_vrrp_tracking import with_path
 from verdict import Verdict, wait_until_not_well, wait_until_well
 from vrrp import ADDRESS, instance, run
-
-ALARMS = "alarms/alarm-list/alarm/alarm-type-id"
 
 
 def lasting(session, kind):
     """Wait for the alarm of a kind. Returns its condition."""
     return wait_for(lambda: (found := Verdict(session).find(kind)) and found.is_alarm and found,
                     kind, pause=0.5)
-
-
-def pid_of(node, name):
-    return int((node.daemon.run / "vrrp" / name).read_text())
 
 
 def test_the_verdict_is_not_well_while_keepalived_hangs(pair):

@@ -6,21 +6,15 @@ import time
 
 import pytest
 
+from kit.notifications import Subscriber
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes, with_path  # noqa: F401 (fixtures)
 from netconf import wait_for
-from test_notifications import Subscriber
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 pylint: disable=unused-import
 from vrrp import instance, run, vrrp
 
 
 def reason(node):
     with node.daemon.session() as session:
         return " ".join(text or "" for text in session.get("agent/backend/reason"))
-
-
-def with_path(node, path):
-    node.daemon.stop()
-    node.daemon.prefix = node.daemon.prefix[:4] + ["env", f"PATH={path}"]
-    node.daemon.start()
 
 
 def test_a_keepalived_that_is_missing_or_too_old_is_named_and_the_rest_goes_on(nodes, tmp_path):

@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 import pytest
 
+from kit.pairs import directors
 from netconf import stays, wait_for
-from test_readiness import directors
 from vrrp import Node
 
 WEB = "set vrrp instance web"

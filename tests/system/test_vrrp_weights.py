@@ -2,10 +2,9 @@
 
 import pytest
 
+from kit.keepalived_import import convert, router, script
+from kit.pairs import ADDRESS, SECOND, directors, instance
 from netconf import wait_for
-from test_import_commit import router, script
-from test_import_scripts import convert
-from test_readiness import ADDRESS, SECOND, directors, instance
 
 WEB = "set vrrp instance web "
 WEIGHT = WEB + "track-script it weight "

@@ -1,7 +1,6 @@
 """The rules of a watched commit, on a pair with real keepalived and real health checks."""
 
 import concurrent.futures
-import shlex
 import signal
 import time
 
@@ -10,37 +9,17 @@ import yaml
 
 from cli import Terminal
 from group_sync import call, edit, in_sync
-from netconf import SERVERS, RpcError, real, server, servers, wait_for
-from test_ansible_config import Node
-from test_group_orders import agree
-from test_readiness import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
+from kit.ansible_modules import Node
+from kit.group_orders import agree
+from kit.pairs import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
+from kit.watches import HISTORY, commit, is_on_trial
+from netconf import SERVERS, real, server, servers, wait_for
 
 from plugins.plugin_utils import configuration
 from plugins.plugin_utils.change import Terms
 from plugins.plugin_utils.session import Failure
 
-HISTORY = "urn:noria:yang:noria-history"
 WRONG_PORT = "set virtual-server web health check port connect-port 81"
-
-
-def commit(member, *lines, watch="true", more=""):
-    """Commit by NETCONF. Return the error's message, or None."""
-    for line in lines:
-        member.do(*shlex.split(line))
-    option = f'<watch xmlns="{HISTORY}">{watch}</watch>' if watch else ""
-    with member.session() as session:
-        try:
-            session.rpc(f"<commit>{more}{option}</commit>")
-        except RpcError as error:
-            if "have left the candidate" not in error.message:
-                session.rpc("<discard-changes/>")
-            return error.message
-    return None
-
-
-def is_on_trial(member):
-    data = member.read('<agent xmlns="urn:noria:yang:noria-agent"><unconfirmed-commit/></agent>')
-    return data.find("agent/unconfirmed-commit/user") is not None
 
 
 @pytest.mark.sanitized

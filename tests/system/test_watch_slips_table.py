@@ -7,8 +7,7 @@ import pytest
 import rig
 import slips
 from group import Namespaces
-from test_readiness import ADDRESS, directors
-from test_readiness_directors import set_forwarding
+from kit.pairs import ADDRESS, directors, set_forwarding
 
 WEB, VRRP, SCRIPT = "set virtual-server web", "set vrrp instance web", "set vrrp script proxy"
 CHECK, REALS = f"{WEB} health check page", ["198.51.100.21:80", "198.51.100.22:80"]

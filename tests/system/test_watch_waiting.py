@@ -9,12 +9,11 @@ import pytest
 
 import cli
 from daemon import USER, nacm
+from kit.pairs import fixture_pair  # noqa: F401 (a fixture)
+from kit.watches import (HISTORY, SLOW_SCRIPT, SOON, WATCH, commit,  # noqa: F401 (fixtures)
+                         error_of, find_way_back, fixture_node, fixture_started, is_on_trial)
 from netconf import AGENT, SERVERS, RpcError, stays, wait_for
 from restconf import DATA, JSON, REAL, VS, basic
-from test_readiness import fixture_pair  # noqa: F401 (a fixture)
-from test_watch_operator import (  # noqa: F401 (fixtures)
-    SLOW_SCRIPT, SOON, WATCH, error_of, find_way_back, fixture_node, fixture_started)
-from test_watch_slips import HISTORY, commit, is_on_trial
 
 pytestmark = pytest.mark.sanitized
 

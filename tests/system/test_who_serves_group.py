@@ -2,8 +2,8 @@
 
 import pytest
 
+from kit.pairs import ADDRESS, directors, instance, refusal
 from netconf import wait_for
-from test_readiness import ADDRESS, directors, instance, refusal
 from verdict import Verdict
 
 WEB = "set virtual-server web "

@@ -13,12 +13,12 @@ import pytest
 
 from daemon import NACM
 from group_sync import SYNC, edit, running
+from kit.datastores import mode
+from kit.vrrp_mibs import INSTANCE, walked
+from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import SERVERS, RpcError, real, server, servers
 from restconf import ALL, DATA, REAL, RUNNING, VS, WEB
 from restconf_group import wired_pair
-from test_reading import mode
-from test_vrrp import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
-from test_vrrp_mibs import INSTANCE, walked
 from vrrp import instance
 from write_back import copy, holds_with_defaults
 

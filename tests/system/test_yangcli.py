@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from daemon import SOURCE, nacm
+from kit.ssh import hash_of
 from netconf import wait_for
-from test_ssh import hash_of
 
 pytestmark = pytest.mark.skipif(not shutil.which("yangcli"), reason="yangcli is not installed")
 

@@ -4,8 +4,8 @@ from ncclient import manager
 
 from cli import noria
 from daemon import nacm
+from kit.ssh import keygen
 from netconf import SERVERS, real, server, servers
-from test_ssh import keygen
 
 WEB = servers(server("web", real("10.0.0.1", 80, "<weight>3</weight>"), "192.0.2.1", 80)
               + server("mail", "", "192.0.2.2", 25))

@@ -1,12 +1,12 @@
-"""The network of test_traffic.py, with only those web servers that a test starts."""
+"""The network of kit/traffic.py, with only those web servers that a test starts."""
 
 import signal
 import subprocess
 
 import pytest
 
+from kit.traffic import CLEANUP, HANDLER, fetch, set_up_network
 from netconf import wait_for
-from test_traffic import CLEANUP, HANDLER, fetch, set_up_network
 
 
 class Web:

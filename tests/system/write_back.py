@@ -1,6 +1,6 @@
 """Writes back what was read, to show that a default in use acts as if it were set."""
 
-from test_reading import mode
+from kit.datastores import mode
 
 
 def copy(session, text):
