@@ -25,6 +25,7 @@ MARKERS = (
     "packet_filter: also needs iptables, so runs with LAB_KERNEL=packaged",
     "nftables: also needs nftables for IP, so runs with tools/lab -q",
     "guests: boots guests of its own",
+    "engine(name): tests this engine, so CI runs it on Debian 13",
     "both_debians: has a node on Debian 12 and one on Debian 13",
 )
 UNDER_SANITIZERS = ("smoke", "sanitized", "confined")
@@ -89,7 +90,7 @@ def is_meant(item, option):
 
 def can_move(item):
     """Whether a test is of an engine, and needs nothing of the machine's own system."""
-    return engine_of(item.nodeid) and not has(item, "both_debians")
+    return engine_of(item) and not has(item, "both_debians")
 
 
 def runs_of(item, option):
@@ -156,7 +157,7 @@ def sort_into_queues(items, option):
             if obstacle := obstacle_of(item, option):
                 results.record(queue, "skip", item.nodeid, obstacle)
             else:
-                results.record(queue, "due", item.nodeid)
+                results.record(queue, "due", item.nodeid, engine_of(item))
                 queues.setdefault(queue, []).append(item)
     return queues
 

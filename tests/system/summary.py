@@ -5,9 +5,10 @@ With CI=true in the environment, a skip is a failure.
     summary.py FOLDER MODE SECONDS
 
 Each line of a file in the folder has a word, the name of a test, and perhaps details, between tabs.
-The words are: due, begin, ok, FAIL, skip (with the reason), why (where and how an attempt has
-failed), report (of a sanitizer or of a crash), and took (the seconds of wall time). A job has the
-words started and ended. The files have numbers as names. A later result replaces an earlier one.
+The words are: due (with the engine, if the test has one), begin, ok, FAIL, skip (with the reason),
+why (where and how an attempt has failed), report (of a sanitizer or of a crash), and took (the
+seconds of wall time). A job has the words started and ended. The files have numbers as names.
+A later result replaces an earlier one.
 """
 
 import collections
@@ -82,7 +83,8 @@ def main(folder, mode, seconds):
         sys.exit("no test's name holds that word")
     show("the slowest system tests", slowest(results.details["took"]))
     if mode in ("smoke", "long", "release", "engines"):
-        show("the engines' tests that have passed", engine_tests.table(passed))
+        engines = {name: results.details["due"].get(name) for name in passed}
+        show("the engines' tests that have passed", engine_tests.table(engines))
     show("skipped, and what this machine lacks", by_file(skipped))
     show("passed only when repeated", with_reasons(repeated))
     show("failed", with_reasons(failed))

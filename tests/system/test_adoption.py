@@ -10,7 +10,7 @@ import pytest
 from ipvs_netlink import WRITES, Monitor
 from netconf import RpcError, real, server, servers
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 OPERATIONS = "urn:noria:yang:noria-ipvs"
 TABLE = """\

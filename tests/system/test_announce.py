@@ -21,7 +21,7 @@ from netconf import RpcError, item, items, real, server, servers, stays, wait_fo
 from status_page import TOKEN, page
 from verdict import Verdict
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("BGP")]
 
 NO_DAEMON = f'<routing-daemon xmlns="{ANNOUNCE}">none</routing-daemon>'
 WIDE = {"COLUMNS": "400"}

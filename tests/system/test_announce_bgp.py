@@ -15,7 +15,7 @@ from group import wait_until_whole
 from manual import real_server_commands
 from netconf import wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("BGP")]
 
 SIX, MOVING = "2001:db8:1::80", "203.0.113.90"
 

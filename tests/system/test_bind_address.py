@@ -10,7 +10,7 @@ from director import director, directors, run
 from kit.ipvs import failing
 from netconf import RpcError, real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 STATUS = "virtual-servers/virtual-server/bind-address/oper-status"
 

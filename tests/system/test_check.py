@@ -276,7 +276,8 @@ def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp
     tests = "import pytest\ndef test_a(): pass\n"
     (tmp_path / "test_snmp_x.py").write_text(tests)
     (tmp_path / "test_vrrp_x.py").write_text(
-        tests + "@pytest.mark.both_debians\ndef test_b(): pass\n")
+        tests + "pytestmark = pytest.mark.engine('keepalived')\n"
+        "@pytest.mark.both_debians\ndef test_b(): pass\n")
     pytest_in(tmp_path, "--collect-only", "--plan=plan", "--engines-on=trixie")
     assert {file.parent.name: file.read_text().split() for file in tmp_path.glob("plan/*/*")} == {
         "trixie-host": ["test_vrrp_x.py::test_a"],
@@ -287,17 +288,38 @@ def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp
 
 
 def test_each_engine_has_tests_for_debian_13():
-    files = os.listdir(SOURCE / "tests" / "system")
-    assert set(map(engine_tests.engine_of, files)) == {*engine_tests.FILES, None}
+    texts = (file.read_text() for file in (SOURCE / "tests" / "system").glob("test_*.py"))
+    assert {engine for text in texts for engine in re.findall(r'mark\.engine\("(.+?)"\)', text)
+            } == set(engine_tests.ENGINES)
+
+
+@pytest.mark.parametrize("marker, queues", [
+    ("", {}), ("@pytest.mark.engine('DBRD')", {}),
+    ("@pytest.mark.engine('DRBD')", {"release-host": ["test_a"]})])
+def test_only_a_marker_with_a_known_engine_makes_a_test_of_an_engine(tmp_path, marker, queues):
+    (tmp_path / "test_volume.py").write_text(f"import pytest\n{marker}\ndef test_a(): pass\n")
+    assert planned(tmp_path, "--engines", tests="") == queues
+    assert (tmp_path / "plan.packages").exists() == ("DBRD" not in marker)
+
+
+def test_the_summary_counts_a_test_under_the_engine_of_its_marker(tmp_path):
+    planned(tmp_path, tests="import pytest\n@pytest.mark.engine('DRBD')\ndef test_a(): pass\n")
+    (tmp_path / "all").mkdir()
+    (tmp_path / "results").rename(tmp_path / "all/1")
+    (tmp_path / "all/2").write_text("ok\trelease-host/test_one.py::test_a\n")
+    printed = subprocess.check_output(
+        [sys.executable, SOURCE / "tests/system/summary.py", tmp_path / "all", "long", "1"],
+        text=True)
+    assert re.findall(r"^(\w+) +1$", printed, re.M) == ["DRBD"]
 
 
 def test_passed_tests_are_counted_by_engine_and_release():
-    assert engine_tests.count_passed([
-        "release-host/tests/system/test_cluster.py::a[x/y]",
-        "sanitize-host/tests/system/test_cluster.py::a[x/y]",
-        "trixie-host/tests/system/test_cluster_heartbeat.py::a",
-        "trixie-lab/tests/system/test_cluster_heartbeat.py::b",
-        "release-host/tests/system/test_snmp.py::a"], "bookworm") == {
+    assert engine_tests.count_passed({
+        "release-host/tests/system/test_cluster.py::a[x/y]": "pacemaker",
+        "sanitize-host/tests/system/test_cluster.py::a[x/y]": "pacemaker",
+        "trixie-host/tests/system/test_cluster_heartbeat.py::a": "Heartbeat",
+        "trixie-lab/tests/system/test_cluster_heartbeat.py::b": "Heartbeat",
+        "release-host/tests/system/test_snmp.py::a": ""}, "bookworm") == {
             ("pacemaker", "bookworm"): 1, ("Heartbeat", "trixie"): 2}
 
 

@@ -14,7 +14,7 @@ from netconf import real, server, servers, stays, wait_for
 from verdict import Verdict, wait_until_well
 from webs import Web, is_up
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 FIRST, SECOND, MAIN = (f"198.51.100.1{number}" for number in (1, 2, 3))
 CHECKED = "<check-sorry-servers>true</check-sorry-servers>"

@@ -12,6 +12,8 @@ from kit.clusters import alarms
 from kit.notifications import Subscriber
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 
 @pytest.fixture(name="cluster", scope="module")
 def fixture_cluster(tmp_path_factory):

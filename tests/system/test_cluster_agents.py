@@ -15,6 +15,8 @@ from kit.resource_agents import CLIENTS, fixture_agents, run  # noqa: F401 (a fi
 from netconf import SERVERS, wait_for
 from vrrp import instance, vrrp
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 SERVER = ('<virtual-server><name>{}</name><address>10.9.0.1</address><port>{}</port>'
           "<enabled>false</enabled></virtual-server>")
 SERVE, STAND_BY = ["serve"] * 2, ["stand-by"] * 2

@@ -8,7 +8,7 @@ from kit.resource_agents import fixture_agents, run  # noqa: F401 (a fixture)
 from netconf import SERVERS
 from volume import REMOVAL, VolumeNode
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("pacemaker")]
 
 
 def test_the_cluster_agent_of_virtual_servers_changes_the_kernel(agents, daemon_factory):

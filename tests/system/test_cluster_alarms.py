@@ -10,6 +10,8 @@ from cluster import CLUSTER, Cluster, dummy, look, order
 from kit.clusters import alarms, configure, resource
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 
 @pytest.fixture(name="cluster", scope="module")
 def fixture_cluster(tmp_path_factory):

@@ -13,6 +13,8 @@ from daemon import SOURCE
 from kit.clusters import drift, pair
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 # What others have configured beside resources.
 THEIRS = """<configuration><crm_config><cluster_property_set id="options">
 <nvpair id="renamed" name="fencing-enabled" value="no"/></cluster_property_set></crm_config>

@@ -9,6 +9,8 @@ from cluster import CLUSTER, Cluster, look
 from kit.clusters import alarms, kill, nodes
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 SERVER = "10.98.0.254"
 DEVICE = f"<quorum><device><host>{SERVER}</host><tls>off</tls></device></quorum>"
 

@@ -10,6 +10,8 @@ from heartbeat import HeartbeatCluster, names
 from kit.clusters import alarms, text_of
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("Heartbeat")
+
 ALL = ["mail", "web"]
 
 

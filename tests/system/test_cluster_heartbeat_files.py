@@ -15,6 +15,8 @@ from kit.heartbeat_files import KEY, MANAGER, NODES, configuration, dummy
 from manual import command_lines
 from netconf import RpcError, item, items, stays, wait_for
 
+pytestmark = pytest.mark.engine("Heartbeat")
+
 
 def kill_commit(node, agent):
     """The agent is killed when it has stopped a group, and has not written a file yet."""

@@ -14,6 +14,8 @@ from machine import hanging
 from netconf import RpcError, item, items, wait_for
 from verdict import Verdict
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 KEY = base64.b64encode(bytes(range(128))).decode()
 
 

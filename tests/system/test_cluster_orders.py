@@ -15,6 +15,8 @@ from manual import command_lines, fill_in
 from netconf import RpcError, wait_for
 from verdict import Verdict
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 # Anywhere but on the second node it does not start.
 FRAIL = dummy("frail", '<instance_attributes id="frail-i"><nvpair id="frail-i-f" '
               'name="fail_start_on" value="node-1"/></instance_attributes>')

@@ -9,6 +9,8 @@ from cluster import Cluster, look
 from kit.ansible_modules import Node, Terms, configuration
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 AGENTS = "/usr/lib/ocf/resource.d"
 DUMMY = "provider pacemaker type Dummy"
 OLD = '<primitive id="old" class="ocf" provider="pacemaker" type="Dummy"/>'

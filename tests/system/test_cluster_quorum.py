@@ -8,6 +8,8 @@ from cluster import CLUSTER, FENCE, Cluster, dummy, look, order
 from kit.clusters import alarms, kill
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 # Where the resources run as long as they can.
 PLACES = {"web": "node-3", "mail": "node-1"}
 

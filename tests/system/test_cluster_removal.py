@@ -10,6 +10,8 @@ from cluster import CLUSTER, Cluster, look
 from kit.clusters import configure, pair
 from netconf import RpcError, item, items, wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 # A service is a file. Like a mount, it cannot stop while its user runs.
 AGENT = """#!/bin/sh
 file=/run/service-$OCF_RESKEY_service

@@ -13,6 +13,8 @@ from group_sync import in_sync
 from kit.clusters import drift, nodes
 from netconf import stays, wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 PAIR = "<without-fencing>true</without-fencing><quorum><two-node>true</two-node></quorum>"
 WHOLE = nodes(2, f"{PAIR}<option><name>stonith-enabled</name><value>false</value></option>"
                  "<resource><name>web</name><provider>pacemaker</provider><type>Dummy</type>"

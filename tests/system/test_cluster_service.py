@@ -9,6 +9,8 @@ import pytest
 
 import rig
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 END = ["the cut of a link", "the restart of node-2", "the restart of node-1", "the death of a node"]
 STEPS = {"pacemaker": ["create", "standby", "the death of the server", *END],
          "heartbeat": ["create", "standby", *END]}

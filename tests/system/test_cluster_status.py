@@ -16,6 +16,8 @@ from netconf import wait_for
 from verdict import Verdict
 from write_back import holds_with_defaults
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 SETTINGS = "<without-fencing>true</without-fencing>"
 RESOURCES = (
     "<option><name>stonith-enabled</name><value>false</value></option>"

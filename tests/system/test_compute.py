@@ -12,6 +12,8 @@ from daemon import AGENT, PERMIT_ADMIN, USER, make_user
 from kit.slurm import alarms, order
 from netconf import RpcError, stays, wait_for
 
+pytestmark = pytest.mark.engine("Slurm")
+
 
 @pytest.fixture(name="pool", scope="module")
 def fixture_pool(tmp_path_factory):

@@ -11,6 +11,8 @@ from compute import SETTINGS, Pool, node, rows
 from kit.slurm import alarms, commit, order
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("Slurm")
+
 HEAD = "ClusterName=lab\nSlurmctldHost=head1(10.77.0.201)\n"
 NODES = "NodeName=n[1-4] NodeAddr=10.77.0.[1-4]\n"
 

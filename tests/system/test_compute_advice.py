@@ -2,9 +2,13 @@
 
 import shutil
 
+import pytest
+
 from compute import SETTINGS, Pool
 from kit.slurm import commit
 from netconf import stays, wait_for
+
+pytestmark = pytest.mark.engine("Slurm")
 
 
 def run_job(pool, *options):

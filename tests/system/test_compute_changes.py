@@ -14,6 +14,8 @@ from machine import hanging
 from netconf import RpcError, item, items, wait_for
 from write_back import holds_with_defaults
 
+pytestmark = pytest.mark.engine("Slurm")
+
 TWO = "<node><name>n[1-2]</name><address>10.77.0.[1-2]</address><cpus>2</cpus></node>"
 
 

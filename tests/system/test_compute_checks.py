@@ -11,6 +11,8 @@ from health import HASTY, check, health
 from kit.steering import drain, hosts, order_of, sum_of
 from netconf import real, server, servers, stays, wait_for
 
+pytestmark = pytest.mark.engine("Slurm")
+
 PORT = 9999
 ADDRESSES = [f"10.77.0.{i}" for i in (1, 2)]
 

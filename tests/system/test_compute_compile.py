@@ -9,7 +9,7 @@ from compilers import begin_build, built, compiled, compilers, start_compilers
 from compute import Pool, action, rows
 from netconf import wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("Slurm")]
 
 FILES = 30
 

@@ -9,6 +9,8 @@ import pytest
 from compute import Pool
 from daemon import SOURCE
 
+pytestmark = pytest.mark.engine("Slurm")
+
 EXAMPLES = SOURCE / "integrations" / "slurm-jobs"
 
 

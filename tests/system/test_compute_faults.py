@@ -18,6 +18,8 @@ from kit.slurm import alarms, commit
 from kit.steering import hosts
 from netconf import RpcError, item, items, stays, wait_for
 
+pytestmark = pytest.mark.engine("Slurm")
+
 
 @pytest.fixture(name="pool")
 def fixture_pool(tmp_path):

@@ -13,6 +13,8 @@ from munin import Node
 from netconf import wait_for
 from status_page import TOKEN, Words, page
 
+pytestmark = pytest.mark.engine("Slurm")
+
 NODE, PARTITION = f"{NORIA}.11.2.1", f"{NORIA}.11.3.1"
 TRUE, FALSE = "1", "2"
 METRICS_PORT = 9110

@@ -12,6 +12,8 @@ from compute import COMPUTE, SETTINGS, Pool, rows
 from kit.slurm import alarms, commit
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("Slurm")
+
 OTHERS = """# made by hand
 ClusterName=lab
 SlurmctldHost=head1(10.77.0.201)

@@ -6,6 +6,8 @@ from compute import SETTINGS, Pool, node, rows
 from kit.slurm import alarms, order
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("Slurm")
+
 # A node is rebooted, or goes off and on, as its slurmd does. On a busy machine slurmd may give up.
 OFF = "kill -9 $(cat /run/slurmd.pid)"
 # Slurm compares whole seconds, and may put a boot one second too early: then it waits for another.

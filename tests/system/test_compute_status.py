@@ -13,6 +13,8 @@ from machine import hanging
 from netconf import wait_for
 from verdict import Verdict
 
+pytestmark = pytest.mark.engine("Slurm")
+
 ALONE = "<partition><name>alone</name><nodes>n1</nodes></partition>"
 
 

@@ -6,9 +6,13 @@ The machine is a container: this one's programs, with changes in memory.
 import os
 import subprocess
 
+import pytest
+
 import manual
 from daemon import BUILD, SOURCE, YANG_DIRS
 from volume import resource, volumes
+
+pytestmark = pytest.mark.engine("Slurm")
 
 CONTAINER = """
 set -eu

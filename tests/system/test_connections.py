@@ -15,7 +15,7 @@ from kit.snmp import (COMMIT_FAILED, DIRECTOR, NO_ACCESS, NO_CREATION, UNDO_FAIL
 from netconf import RpcError, SERVERS, real, server, servers, wait_for
 from snmp_packet import integer
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 OPERATIONS = "urn:noria:yang:noria-ipvs"
 

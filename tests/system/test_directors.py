@@ -11,7 +11,7 @@ from director import director, directors, of, run
 from kit.steering import judge, verdict
 from netconf import RpcError, real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 
 @pytest.fixture(name="daemon")

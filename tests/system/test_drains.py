@@ -14,7 +14,7 @@ from kit.notifications import Subscriber
 from kit.steering import act, order_of
 from netconf import RpcError, item, items, real, server, servers, stays, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 GRACEFUL = ('<graceful-removal xmlns="urn:noria:yang:noria-operations"><timeout>{}</timeout>'
             "</graceful-removal>")

@@ -13,7 +13,7 @@ from kit.ipvs import table
 from kit.steering import act
 from netconf import real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 WEB = servers(server("web", real("10.0.0.1", 80) + real("10.0.0.2", 80), "192.0.2.1", 80)
               + server("dns", "<protocol>udp</protocol>" + real("10.0.0.3", 53), "192.0.2.1", 53))

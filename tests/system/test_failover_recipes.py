@@ -14,7 +14,7 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures
 from netconf import real, server, servers, stays, wait_for
 from vrrp import ADDRESS, instance, run, vrrp
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("keepalived")]
 
 NETWORK6 = "2001:db8:9::"
 

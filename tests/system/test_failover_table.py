@@ -16,7 +16,7 @@ from sync_table import (INACTIVE, SYNC_GROUP, count_connections, entered, fill_t
                         list_connections, make_entry, peer_answers)
 from vrrp import ADDRESS, run
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("keepalived")]
 
 # No route leads to the real servers of UDP: a datagram only leaves its entries in the table.
 KINDS = WEB + "".join(f"set virtual-server {words}\n" for words in (

@@ -21,7 +21,8 @@ from netconf import servers, stays, wait_for
 from nftables import TCP, V4, ip, nft, virtual
 
 pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.release("firewalls"),
-              pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q")]
+              pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q"),
+              pytest.mark.engine("nftables")]
 
 ADDRESSES = {"nat": V4.virtual, "direct": V4.direct}
 RECIPES = {block.section: block.text for block in manual.blocks("docs/firewalls.md")}

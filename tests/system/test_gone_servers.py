@@ -16,7 +16,7 @@ from kit.steering import act
 from kit.traffic import CLEANUP, set_up_network
 from netconf import real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 SOON = 30  # seconds; until a client has been dropped for good it is 300
 TIMES = "<delay-loop>0.2</delay-loop><timeout>5</timeout><retry>0</retry><warmup>0</warmup>"

@@ -12,6 +12,8 @@ from group_sync import SYNC, call, commit, edit, in_sync, item
 from kit.clusters import ADDRESSES, nodes, stop_cluster, wait_for_online
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 TRIAL = "<confirmed/><persist>trial</persist>"
 CANCEL = "<cancel-commit><persist-id>trial</persist-id></cancel-commit>"
 

@@ -11,7 +11,7 @@ from group_sync import (call, commit, edit, in_sync, item, items, running, serve
                         sync_status, weight)
 from netconf import wait_for
 
-pytestmark = pytest.mark.sanitized
+pytestmark = [pytest.mark.sanitized, pytest.mark.engine("device group")]
 
 REVISION = '<agent xmlns="urn:noria:yang:noria-agent"><revision/></agent>'
 

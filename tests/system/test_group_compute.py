@@ -10,6 +10,8 @@ from group_engines import group_on
 from group_sync import call, edit
 from netconf import stays, wait_for
 
+pytestmark = pytest.mark.engine("Slurm")
+
 
 @pytest.mark.parametrize("shared", [False, True], ids=["own files", "one file"])
 def test_one_commit_of_a_group_configures_both_controllers(tmp_path, shared):

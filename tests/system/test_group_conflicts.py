@@ -12,6 +12,8 @@ from kit.device_groups import apart, configure
 from netconf import wait_for
 from vrrp import Node
 
+pytestmark = pytest.mark.engine("device group")
+
 FIRST, SECOND = "real-server 198.51.100.11 80", "real-server 198.51.100.12 80"
 
 

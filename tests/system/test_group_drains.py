@@ -8,7 +8,7 @@ from netconf import stays, wait_for
 from verdict import Verdict
 from vrrp import Node
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 SHARED, REAL = "192.0.2.80", REALS[0]
 WEB = f"""set virtual-server web address {SHARED}:80 forwarding-method dr real-server {REAL}:80

@@ -14,6 +14,8 @@ from heartbeat import HeartbeatCluster
 from kit.heartbeat_files import MANAGER, configuration
 from netconf import stays, wait_for
 
+pytestmark = pytest.mark.engine("Heartbeat")
+
 DEADTIME = 3  # seconds
 DUMMY = "/usr/lib/ocf/resource.d/pacemaker/Dummy"
 

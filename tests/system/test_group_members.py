@@ -13,6 +13,8 @@ from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noq
 from kit.device_groups import refusal
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("device group")
+
 
 def test_group_of_three_is_made_and_taken_apart(group_factory):
     alpha, bravo, charlie = group_factory(3, joined=False)

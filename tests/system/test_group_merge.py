@@ -10,6 +10,8 @@ from group_sync import (DELETE, SYNC, call, commit, edit, in_sync, item, items, 
                         running, server, servers, sync_status, weight)
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("device group")
+
 
 @pytest.fixture(scope="module", name="pair")
 def fixture_pair(tmp_path_factory):

@@ -9,6 +9,8 @@ from group_sync import (bare, call, commit, in_sync, item, running, server, serv
                         sync_status)
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("device group")
+
 HISTORY = "urn:noria:yang:noria-history"
 FIRST, SECOND, THIRD = (f"real-server 198.51.100.{host} 80" for host in (11, 12, 13))
 USER, COMMUNITY = "netconf-server user", "snmp-agent community"

@@ -11,6 +11,8 @@ from kit.group_orders import ONE, PLACED, TWO, WEB, agree, give, orders
 from netconf import stays, wait_for
 from verdict import Verdict
 
+pytestmark = pytest.mark.engine("device group")
+
 
 @pytest.fixture(name="pair", scope="module")
 def fixture_pair(tmp_path_factory):

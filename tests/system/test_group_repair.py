@@ -14,6 +14,8 @@ from kit.disks import Disk
 from kit.group_orders import agree
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("device group")
+
 HOST = "198.51.100.11"
 LOCK = "<lock><target><running/></target></lock>"
 

@@ -12,6 +12,8 @@ from netconf import stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
 from vrrp import Node, instance, vrrp
 
+pytestmark = pytest.mark.engine("device group")
+
 ALARMS = "alarms/alarm-list/alarm/alarm-type-id"
 
 

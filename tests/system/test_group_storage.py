@@ -5,7 +5,7 @@ import pytest
 import rig
 from shared_storage import vgremove_hangs_with_sanlock
 
-pytestmark = pytest.mark.guests
+pytestmark = [pytest.mark.guests, pytest.mark.engine("LVM")]
 
 
 def test_one_commit_of_a_group_makes_a_volume_or_a_volume_group():

@@ -9,7 +9,7 @@ from daemon import AGENT
 from netconf import Session, wait_for
 from service_manager import IN_A_GUEST, SOCKET, booted
 
-pytestmark = [pytest.mark.kernel, IN_A_GUEST]
+pytestmark = [pytest.mark.kernel, IN_A_GUEST, pytest.mark.engine("device group")]
 
 ADDRESS = "192.0.2.1"
 LISTEN = (f'<netconf-server xmlns="{AGENT}"><listen><name>all</name><address>0.0.0.0</address>'

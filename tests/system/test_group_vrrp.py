@@ -9,6 +9,8 @@ from group_sync import edit, in_sync
 from netconf import wait_for
 from vrrp import Node, instance, vrrp
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 @pytest.fixture(scope="module", name="pair")
 def fixture_pair(tmp_path_factory):

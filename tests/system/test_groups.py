@@ -4,7 +4,7 @@ import pytest
 
 from netconf import RpcError, real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 
 @pytest.fixture(name="daemon")

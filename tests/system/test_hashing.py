@@ -10,7 +10,7 @@ from kit.connections import connect
 from kit.traffic import fixture_network  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 
 @pytest.mark.parametrize("scheduler", ["sh", "mh"])

@@ -14,7 +14,7 @@ from netconf import real, server, servers, stays, wait_for
 from nftables import inside
 from webs import provide_webs
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 INTERVAL, TIMEOUT = 0.2, 3
 TIMES = (f"<delay-loop>{INTERVAL}</delay-loop><timeout>{TIMEOUT}</timeout><retry>0</retry>"

@@ -10,6 +10,8 @@ from health import HASTY, check, health, status, wait_state
 from kit.traffic import CLEANUP, set_up_network
 from netconf import RpcError, real, server, servers, stays, wait_for
 
+pytestmark = pytest.mark.engine("IPVS")
+
 ADDRESS, ADDRESS6 = "192.0.2.80", "2001:db8:2::80"
 WAY = "<via>virtual-address</via>"
 HTTP = check("page", "<http><url><path>/</path></url></http>", WAY)

@@ -9,6 +9,8 @@ from health import Listener, status, wait_state
 from kit.importer import SAMPLES, check, left, run, without_space
 from kit.steering import sum_of
 
+pytestmark = pytest.mark.engine("keepalived")
+
 EXPECTED = {
     "HTTP_GET.port": [],
     "IPv6": ["4 router_id"],

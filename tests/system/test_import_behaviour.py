@@ -20,6 +20,8 @@ from kit.mail import fixture_sendmail  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
 from verdict import Verdict
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 def wait_for_end(agent):
     wait_for(lambda: not (agent.run / "vrrp" / "keepalived.pid").exists(), "an earlier keepalived")

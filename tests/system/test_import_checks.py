@@ -15,7 +15,7 @@ from kit.keepalived_import import (MARKED, checked, committed, convert,  # noqa:
                                    exactly, fixture_agent, get, keywords, misc)
 from netconf import wait_for
 
-pytestmark = pytest.mark.smoke
+pytestmark = [pytest.mark.smoke, pytest.mark.engine("keepalived")]
 
 AT_ONCE = "protocol TCP;warmup 0;"
 

@@ -14,7 +14,7 @@ from daemon import BUILD, SOURCE
 from kit.importer import SAME, leaves, left, lists, run
 from netconf import wait_for
 
-pytestmark = pytest.mark.sanitized
+pytestmark = [pytest.mark.sanitized, pytest.mark.engine("pacemaker")]
 
 WRONG = {
     "an entity": ('<!DOCTYPE cib [<!ENTITY x SYSTEM "/etc/hostname">]>\n<cib>&x;</cib>',

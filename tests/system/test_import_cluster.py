@@ -12,6 +12,8 @@ from heartbeat import HeartbeatCluster
 from kit.importer import DIFFERENT, SAME, SPACE, check, leaves, left, lists, run
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 HOSTS = """127.0.0.1 localhost
 127.0.1.1 node-1
 10.0.0.1 node-1.example.com node-1

@@ -16,6 +16,8 @@ from kit.keepalived_import import (TRACKS, assert_same, checked, commit,  # noqa
 from netconf import RpcError, wait_for
 from vrrp import instance, vrrp
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 def seeds(count):
     first, last = os.environ.get("NORIA_SEEDS", f"1-{count}").split("-")

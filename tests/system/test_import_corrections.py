@@ -10,6 +10,8 @@ import pytest
 
 from kit.importer import DIFFERENT, check, left, lists, run, without_space
 
+pytestmark = pytest.mark.engine("keepalived")
+
 # A namespace of its own, with the interfaces that the cases name.
 JUDGE = """ip link set lo up
 for i in 0 1; do ip link add eth$i type bridge; ip link set eth$i up; done

@@ -7,7 +7,7 @@ import pytest
 from daemon import BUILD, SANITIZER_OPTIONS, YANG_DIRS
 from kit.importer import check, left, run, without_space
 
-pytestmark = pytest.mark.sanitized
+pytestmark = [pytest.mark.sanitized, pytest.mark.engine("keepalived")]
 
 KEEPALIVED = """virtual_server 192.0.2.10 80 {
     lb_algo rr

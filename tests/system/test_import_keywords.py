@@ -10,6 +10,8 @@ import pytest
 
 from kit.importer import run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 KEEPALIVED = pathlib.Path("/usr/share/man/man5/keepalived.conf.5.gz")
 LDIRECTORD = pathlib.Path("/usr/sbin/ldirectord")  # its manual page is in it
 

@@ -6,7 +6,7 @@ import pytest
 
 from kit.importer import DIFFERENT, SAME, lists, run
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.engine("keepalived")]
 
 PROXY = """global_defs {
     router_id proxy1

@@ -6,7 +6,7 @@ import pytest
 
 from kit.keepalived_import import checked, convert, get, keywords, misc, router, script
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.engine("keepalived")]
 
 
 def served(lines):

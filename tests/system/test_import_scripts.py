@@ -17,6 +17,8 @@ from kit.keepalived_import import (ISOLATED, TRACKS, checked, commit,  # noqa: F
                                    router, running, script, take_told)
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("keepalived")
+
 USERS = {
     "one user": ("", "nobody", "nobody nogroup"),
     "several users": ("script_user daemon", "nobody daemon", "root"),

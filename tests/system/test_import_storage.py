@@ -6,7 +6,7 @@ import pytest
 
 from kit.importer import DIFFERENT, SAME, check, left, lists, run
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.engine("LVM")]
 
 SPACE = "{urn:noria:yang:noria-storage}"
 

@@ -8,7 +8,7 @@ from kit.keepalived_import import (assert_same, commit, fixture_agent,  # noqa: 
 from netconf import RpcError
 from vrrp import instance, vrrp
 
-pytestmark = pytest.mark.smoke
+pytestmark = [pytest.mark.smoke, pytest.mark.engine("keepalived")]
 
 
 def password(text, number):

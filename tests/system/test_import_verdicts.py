@@ -25,7 +25,7 @@ from kit.importer import DIFFERENT, lists, run
 from netconf import wait_for
 from real_servers import PASSWORD
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("keepalived")]
 
 # An outcome: the results of the old program and of the agent. The import must list a difference.
 UP, DOWN, GOES_UP, GOES_DOWN = ("up", "up"), ("down", "down"), ("down", "up"), ("up", "down")

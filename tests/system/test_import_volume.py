@@ -10,6 +10,8 @@ import pytest
 
 from kit.importer import check, left, run
 
+pytestmark = pytest.mark.engine("DRBD")
+
 SPACE = "{urn:noria:yang:noria-volume}"
 
 # Written as its users write it. The import has to find in it what `drbdadm dump-xml` finds.

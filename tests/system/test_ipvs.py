@@ -9,7 +9,7 @@ from cli import advice_of, follow_advice
 from kit.ipvs import DIRECTOR, table
 from netconf import RpcError, real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 
 @pytest.fixture(name="daemon")

@@ -8,7 +8,7 @@ from director import director, directors, of
 from kit.ipvs import failing, table
 from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 COUNT = 300
 

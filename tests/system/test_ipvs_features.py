@@ -7,7 +7,7 @@ import pytest
 from director import director, directors, run
 from netconf import RpcError, real, server, servers
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 
 @pytest.fixture(name="daemon")

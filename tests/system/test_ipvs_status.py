@@ -14,7 +14,7 @@ from kit.announcements import ANNOUNCE, BIND, ONE, TWO, offering, order, reach
 from netconf import real, server, servers, stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 ALARMS = "alarms/alarm-list/alarm/alarm-type-id"
 EXPORTED = "virtual-servers/virtual-server/announce/exported"

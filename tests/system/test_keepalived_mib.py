@@ -15,6 +15,8 @@ from kit.keepalived_mib import MIB, NORIA, member, method, scheduler, weight
 from kit.snmp import run
 from netconf import real, server, servers, wait_for
 
+pytestmark = pytest.mark.engine("keepalived")
+
 TABLES = ("1.3.5.1", "3.1.1", "3.2.1", "3.3.1", "3.4.1")
 
 KEEPALIVED = """

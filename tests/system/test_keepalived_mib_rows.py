@@ -8,6 +8,8 @@ from kit.keepalived_mib import MIB, NORIA
 from kit.snmp import snmp, walk
 from netconf import real, server, servers, wait_for
 
+pytestmark = pytest.mark.engine("keepalived")
+
 MEMBERS, VIRTUAL, REAL = (f"{MIB}.3.{table}.1" for table in range(2, 5))
 WRITER = "<community><name>writer</name><write-as>admin</write-as></community></snmp-agent>"
 

@@ -23,7 +23,8 @@ from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, inside, ip, nft, 
                       settings, state, sysctl, virtual)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.nftables,
-              pytest.mark.skipif(os.environ.get("LAB_KIND") == "uml", reason="needs tools/lab -q")]
+              pytest.mark.skipif(os.environ.get("LAB_KIND") == "uml", reason="needs tools/lab -q"),
+              pytest.mark.engine("nftables")]
 
 CONNTRACK = "ipv4/vs/conntrack"
 BOTH = pytest.mark.parametrize("family", [V4, V6], ids=["ipv4", "ipv6"])

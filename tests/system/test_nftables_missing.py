@@ -8,7 +8,7 @@ from cli import noria
 from netconf import RpcError, real, server, servers, wait_for
 from nftables import V4, alarms, has_nftables, state, virtual
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("nftables")]
 
 LACK = "this kernel has no nftables for IP"
 

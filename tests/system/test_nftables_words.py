@@ -1,8 +1,12 @@
 """What noria says of the settings that have rules in nftables; no kernel is needed."""
 
+import pytest
+
 from cli import noria
 from netconf import servers
 from nftables import V4, virtual
+
+pytestmark = pytest.mark.engine("nftables")
 
 WEB = "virtual-server", "web"
 

@@ -15,6 +15,8 @@ from netconf import stays, wait_for
 from verdict import Verdict
 from vrrp import Node
 
+pytestmark = pytest.mark.engine("keepalived")
+
 TOKEN = "a-token-for-the-status-page"
 
 

@@ -8,7 +8,7 @@ from kit.pairs import not_forwarding, wait_for_guards, wait_for_readiness
 from netconf import stays, wait_for
 from vrrp import Node
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 BOUND, SIX = "192.0.2.80", "2001:db8::80"
 WEB = f"""set virtual-server web address {BOUND}:80 forwarding-method dr

@@ -14,7 +14,7 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures
 from netconf import stays, wait_for
 from sync_table import peer_answers
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 SYNCHRONISED = f"""set virtual-server web address 10.9.0.1:80 forwarding-method dr
 set virtual-server web real-server {REAL}:80

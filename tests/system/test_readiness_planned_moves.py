@@ -8,6 +8,8 @@ from group import GROUP
 from kit.pairs import ADDRESS, fixture_pair  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
 
+pytestmark = pytest.mark.engine("keepalived")
+
 MAINTENANCE = f'<begin-maintenance xmlns="{GROUP}"/>'
 HAND_OVER = f'<begin-maintenance xmlns="{GROUP}"><hand-over>true</hand-over></begin-maintenance>'
 

@@ -12,7 +12,7 @@ from kit.pairs import not_forwarding, wait_for_guards, wait_for_readiness
 from netconf import stays, wait_for
 from verdict import Verdict
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("BGP")]
 
 TRACK = "set virtual-server web announce track-readiness {}\ncommit\n"
 

@@ -8,7 +8,7 @@ from kit.drains import (ONE, TWO, Connection, at, connection_to,  # noqa: F401 (
 from kit.steering import order_of
 from netconf import stays, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 
 def counted_since(session):

@@ -8,7 +8,7 @@ from kit.volume_vrrp import FOLLOWS, fixture_node, instance  # noqa: F401 (a fix
 from netconf import stays, wait_for
 from volume import volumes
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 
 def test_rename_keeps_what_follows_an_instance(ipvs, node):

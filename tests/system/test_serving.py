@@ -10,7 +10,7 @@ from kit.ipvs import table
 from kit.resource_agents import fixture_agents, run  # noqa: F401 (a fixture)
 from netconf import BASE, SERVERS, RpcError, item, items, real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 PLACED = "<bind-address><interface>lo</interface></bind-address>"
 OFF = "<enabled>false</enabled>"

@@ -16,7 +16,7 @@ from shared_storage import StorageNode, file_system, group, logical, storage
 from status_page import TOKEN, Words, page
 from volume import run
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("LVM")]
 
 SIZE = 256
 KEEP = "<when-removed>keep-data</when-removed>"

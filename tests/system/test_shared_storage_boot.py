@@ -12,7 +12,7 @@ from storage_boot_guest import (EARLY_UNITS, PATIENT, PG, ROOT, WAL, boot, is_gu
                                 prerm, volume)
 from volume import run
 
-pytestmark = [pytest.mark.kernel, IN_A_GUEST]
+pytestmark = [pytest.mark.kernel, IN_A_GUEST, pytest.mark.engine("LVM")]
 
 LOST, STOPPED, TWICE = (f"{ROOT}/{name}" for name in ("lost", "stopped", "twice"))
 

@@ -17,7 +17,7 @@ from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import REMOVAL, WeakDisk, confirmed, make_disk, resource, run, volumes
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("LVM")]
 
 SIZE = 32  # MiB, 28 of them for volumes. The agent reads a new disk, which is slow in a guest.
 DESTROY = "<when-removed>destroy-data</when-removed>"

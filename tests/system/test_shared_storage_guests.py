@@ -8,7 +8,7 @@ import pytest
 import rig
 from daemon import SOURCE
 
-pytestmark = pytest.mark.guests
+pytestmark = [pytest.mark.guests, pytest.mark.engine("LVM")]
 
 
 @pytest.mark.release

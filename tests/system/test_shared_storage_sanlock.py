@@ -9,7 +9,7 @@ from shared_storage import (StorageNode, file_system, group, logical, storage,
                             vgremove_hangs_with_sanlock)
 from volume import run
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("LVM")]
 
 SANLOCK = "<lock-type>sanlock</lock-type><when-removed>destroy-data</when-removed>"
 HOSTS = ("<lock-manager><host><name>node-1</name><id>1</id></host><host><name>node-2</name>"

@@ -8,6 +8,8 @@ import pytest
 
 from daemon import BUILD
 
+pytestmark = pytest.mark.engine("LVM")
+
 
 @pytest.mark.parametrize("version, adopt", [
     ("2.03.16", 1), ("2.03.24", 1), ("2.03.25", 0), ("2.03.31", 0), ("2.03.40", 0), ("2.03.41", 1),

@@ -6,7 +6,7 @@ from health import QUICK, Listener, check, health
 from kit.ipvs import table
 from netconf import real, server, servers, stays, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 SORRY = "10.0.9.1:8080"
 IN_USE = "virtual-servers/virtual-server/sorry-server/in-use"

@@ -10,7 +10,7 @@ from director import director, directors
 from ipvs_netlink import Monitor
 from netconf import real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 METRICS = "urn:noria:yang:noria-metrics"
 COUNT = 201  # With fewer, the agent's own look at its status would read each from the kernel.

@@ -12,7 +12,7 @@ from kit.ipvs import SERVICES, weights
 from kit.steering import judge, verdict
 from netconf import RpcError, item, items, real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 SORRY = ("<sorry-server><address>10.0.9.1</address><port>8080</port><weight>4</weight>"
          "</sorry-server>")

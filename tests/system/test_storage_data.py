@@ -16,7 +16,7 @@ from netconf import RpcError, items, wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import REMOVAL, resource, run, volumes
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("LVM")]
 
 KEEP = "<when-removed>keep-data</when-removed>"
 DESTROY = "<when-removed>destroy-data</when-removed>"

@@ -4,7 +4,7 @@ import pytest
 
 import rig
 
-pytestmark = pytest.mark.guests
+pytestmark = [pytest.mark.guests, pytest.mark.engine("LVM")]
 
 
 @pytest.mark.parametrize("locks", ["none", "dlm", "sanlock"])

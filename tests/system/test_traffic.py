@@ -9,7 +9,7 @@ from director import director, directors
 from kit.traffic import Traffic, fixture_network  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 WEB = servers(server("web", "<scheduler>rr</scheduler>" + real("198.51.100.11", 80)
                      + real("198.51.100.12", 80), "192.0.2.80", 80))

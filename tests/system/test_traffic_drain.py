@@ -11,7 +11,7 @@ from netconf import stays, wait_for
 from sync_table import peer_answers
 from vrrp import run
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 UDP_SERVER = """
 import socket, sys

@@ -17,7 +17,7 @@ from netconf import stays, wait_for
 from vrrp import ADDRESS as VIRTUAL
 from vrrp import run
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 
 class Pair:

@@ -16,7 +16,7 @@ from netconf import stays, wait_for
 from sync_table import entered
 from vrrp import ADDRESS, run
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 SERVERS = "".join(f"set virtual-server {words}\n" for words in (
     *(f"p{port} address {ADDRESS}:{port} forwarding-method dr real-server {REAL}:{port}"

@@ -13,6 +13,8 @@ import pytest
 from daemon import BUILD, SOURCE
 from kit.twin import fixture_folder  # noqa: F401 (a fixture)
 
+pytestmark = pytest.mark.engine("pacemaker")
+
 # The most unserved seconds.
 LIMITS = {"service-cannot-start": 90, "service-ends-at-once": 90, "busy-move": 60,
           "standby-reboots": 10, "move-to-banned": 10, "replacement": 90}

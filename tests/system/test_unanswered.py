@@ -10,7 +10,7 @@ from netconf import real, server, servers, stays, wait_for
 from nftables import UDP, V4, ip, open_socket, reset, virtual
 from verdict import Verdict
 
-pytestmark = [pytest.mark.kernel, pytest.mark.usefixtures("ipvs")]
+pytestmark = [pytest.mark.kernel, pytest.mark.usefixtures("ipvs"), pytest.mark.engine("IPVS")]
 
 OFTEN = directors(director("main", content="<reconciliation><interval>1</interval>"
                                            "</reconciliation>"))

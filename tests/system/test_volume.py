@@ -12,6 +12,8 @@ from netconf import RpcError
 from volume import resource, volumes
 from volume_guests import BOOTS
 
+pytestmark = pytest.mark.engine("DRBD")
+
 
 @pytest.mark.skipif(pathlib.Path("/sys/module/drbd").exists(), reason="the module is loaded")
 def test_without_the_module_nothing_is_committed(daemon_factory, monkeypatch):

@@ -8,7 +8,7 @@ from volume_host import fixture_host, fixture_router  # noqa: F401 (fixtures)
 from volume_host import (FOLLOWS, FORCE, SIZE, WEB, alone, change, eventually, file_system, net,
                          remains, volume)
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 FAIL_OVER = "<fail-over><hold-time>600</hold-time>%s</fail-over>"
 BEHIND = "<confirm>peer-is-behind</confirm>"

@@ -10,7 +10,7 @@ from volume_host import fixture_host, fixture_router  # noqa: F401 (fixtures)
 from volume_host import BASE, eventually, remains, service
 from write_back import holds_with_defaults
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 FAILED = "service-check-failed"
 CHECK = "volume r0 service db check"

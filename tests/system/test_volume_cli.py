@@ -20,7 +20,7 @@ from status_page import BEARER, TOKEN, page
 from verdict import Verdict
 from volume import REMOVAL, VolumeNode, confirmed, resource, run, volumes
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 STYLES = {"well": "unknown", "warning": "worse", "critical": "bad"}
 HOSTS = ((platform.node(), "127.0.0.1"), ("away", "127.0.0.2"))

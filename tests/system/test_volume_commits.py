@@ -19,7 +19,7 @@ from volume_host import fixture_host  # noqa: F401 (a fixture)
 from volume_host import (BASE, DEVICE, FORCE, OWN, REMOVE, SIZE, WEB, WWW, alone, change,
                          eventually, file_system, further_volume, meta_disk, net, volume)
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 LATER_FAILURE = items(item("a", "<apply>fail</apply>"))  # the null backend is the last to apply
 

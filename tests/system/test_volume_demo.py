@@ -8,6 +8,8 @@ import pytest
 import rig
 from daemon import SOURCE
 
+pytestmark = pytest.mark.engine("DRBD")
+
 
 @pytest.mark.release
 @pytest.mark.guests

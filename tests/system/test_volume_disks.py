@@ -14,7 +14,7 @@ from volume_host import (BASE, DEVICE, FORCE, KEEP, OVERWRITE, SIZE, WEB, WWW, a
                          checksum, file_system, further_volume, meta_disk, put, remains, signature,
                          volume)
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 CREATE = "<create-metadata/>"
 NOISE = random.Random(1).randbytes(MEGABYTE)

@@ -15,7 +15,7 @@ from volume import confirmed, resource, run, volumes
 from volume_host import (DEVICE, OWN, REMOVE, SIZE, change, eventually, file_system, new_host,
                          volume)
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 NODES = ((OWN, "127.0.0.1"), ("bravo", "127.0.0.2"), ("charlie", "127.0.0.3"))
 PEER_IDS = {"bravo": 1, "charlie": 2}

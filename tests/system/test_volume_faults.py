@@ -20,7 +20,7 @@ from volume import (MEGABYTE, REMOVAL, VOLUME, VolumeNode, WeakDisk, confirmed, 
 from vrrp import instance, vrrp
 from vrrp import action as vrrp_action
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 OWN = platform.node()
 HOSTS = ((OWN, "127.0.0.1"), ("away", "127.0.0.2"))

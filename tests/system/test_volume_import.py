@@ -9,6 +9,8 @@ from kit.importer import run as run_importer
 from netconf import wait_for
 from volume import REMOVAL, VolumeNode, run
 
+pytestmark = pytest.mark.engine("DRBD")
+
 CONFIGURATION = """
 global {{ usage-count no; }}
 common {{ net {{ protocol C; ping-int 7; }} disk {{ c-plan-ahead 0; resync-rate 33M; }} }}

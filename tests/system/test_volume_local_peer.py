@@ -14,7 +14,7 @@ from volume_host import fixture_host  # noqa: F401 (a fixture)
 from volume_host import (OVERWRITE, OWN, SIZE, alone, change, checksum, eventually,
                          file_system, remains, volume)
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 PEER = """resource peer {{
     net {{ connect-int 1; ping-int 1; timeout 9; verify-alg crc32c; }}

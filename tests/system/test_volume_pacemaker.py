@@ -22,6 +22,8 @@ from volume_host import fixture_host  # noqa: F401 (a fixture)
 from volume_host import BASE, OWN, REMOVE, change, service
 from write_back import write_back
 
+pytestmark = pytest.mark.engine("DRBD")
+
 AGENTS = SOURCE / "integrations" / "resource-agents"
 CLUSTERED = ("<cluster-manager>pacemaker</cluster-manager>"
              "<net-options><fencing>dont-care</fencing></net-options>")  # no cluster runs

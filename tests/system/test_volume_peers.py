@@ -5,7 +5,7 @@ import pytest
 import rig
 from volume_peer_guests import SCENES
 
-pytestmark = pytest.mark.guests
+pytestmark = [pytest.mark.guests, pytest.mark.engine("DRBD")]
 
 SCENES_OF_A_BOOT = 5  # more would come near the time limit of a test on a busy machine
 

@@ -11,7 +11,7 @@ import pytest
 import rig
 from volume_readiness_guests import SCENES
 
-pytestmark = pytest.mark.guests
+pytestmark = [pytest.mark.guests, pytest.mark.engine("DRBD")]
 
 
 @functools.cache

@@ -7,7 +7,7 @@ from volume_host import fixture_host  # noqa: F401 (a fixture)
 from volume_host import (FORCE, SIZE, WEB, WWW, alone, change, eventually, file_system,
                          further_volume, service, volume)
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 HISTORY = "urn:noria:yang:noria-history"
 LONG = 600  # seconds of a trial that is cancelled

@@ -14,7 +14,7 @@ from volume_host import fixture_host, fixture_router  # noqa: F401 (fixtures)
 from volume_host import (BASE, DEVICE, FOLLOWS, OWN, REMOVE, WEB, WWW, change, eventually,
                          file_system, is_alive, remains, service, volume)
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 # The services start in the configured order, which is not alphabetical.
 THREE = service("db") + service("app") + service("web")

@@ -15,7 +15,7 @@ from munin import Node
 from netconf import wait_for
 from volume import REMOVAL, VolumeNode, confirmed, resource, run, volumes
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 VOLUME, PEER = f"{NORIA}.6.1.1", f"{NORIA}.6.2.1"
 LINBIT = ".1.3.6.1.4.1.23302.1"

@@ -11,7 +11,7 @@ from verdict import Verdict, wait_until_not_well, wait_until_well
 from volume import run
 from volume_host import SIZE, alone, new_host
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 TOOLS = ("drbdadm", "drbdsetup", "drbdmeta")
 

@@ -13,7 +13,7 @@ from service_manager import IN_A_GUEST, SOCKET, booted
 from volume_host import BASE, FORCE, SIZE, WEB, alone, change, eventually, file_system, new_host
 from volume_host import service as by_commands
 
-pytestmark = [pytest.mark.kernel, IN_A_GUEST]
+pytestmark = [pytest.mark.kernel, IN_A_GUEST, pytest.mark.engine("DRBD")]
 
 SERVICE = f"""[Service]
 Type=forking

@@ -10,6 +10,8 @@ from kit.sandbox import as_the_unit, unit
 from shared_storage import StorageNode, file_system, group, logical, storage
 from volume import REMOVAL, VolumeNode, confirmed, resource, volumes
 
+pytestmark = pytest.mark.engine("DRBD")
+
 # What systemd does for ProtectSystem=strict, in the folders that drbdadm writes to.
 SANDBOX = """
 for folder in /run /var; do mount --bind $folder $folder; done

@@ -6,7 +6,7 @@ import pytest
 
 import rig
 
-pytestmark = [pytest.mark.guests, pytest.mark.release]
+pytestmark = [pytest.mark.guests, pytest.mark.release, pytest.mark.engine("DRBD")]
 
 
 @pytest.mark.skipif("NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules")

@@ -12,7 +12,7 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures
 from netconf import stays, wait_for
 from volume import VOLUME, run, volumes
 
-pytestmark = pytest.mark.kernel
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("DRBD")]
 
 TRACKS = f'<track-volume xmlns="{VOLUME}"><resource>r0</resource></track-volume>'
 

@@ -20,6 +20,8 @@ from processes import children
 from verdict import Verdict
 from vrrp import ADDRESS, VRRP, action, instance, run, vrrp
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 def test_an_old_dump_does_not_bring_an_ended_fault_back(nodes):
     node = nodes(1)

@@ -9,6 +9,8 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes, fixture_pair  # noqa: 
 from netconf import stays, wait_for
 from vrrp import instance, run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 @pytest.mark.smoke
 def test_a_fail_over_lasts_until_resume(pair):

@@ -8,6 +8,8 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures
 from netconf import wait_for
 from vrrp import ADDRESS, instance, run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 VIRTUAL_MAC = "00:00:5e:00:01:33"  # of IPv4, and the identifier 51
 
 

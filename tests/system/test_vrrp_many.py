@@ -17,6 +17,8 @@ from move_clients import TAKE_BACK, by_collection
 from netconf import RpcError, wait_for
 from vrrp import VRRP, Node, action, instance, vrrp
 
+pytestmark = pytest.mark.engine("keepalived")
+
 RULES = f"""<rule-list><name>operator</name><group>operator</group>
   <rule><name>not-b</name><path xmlns:v="{VRRP}">/v:vrrp/v:instance[v:name='b']/v:fail-over</path>
     <access-operations>exec</access-operations><action>deny</action></rule>

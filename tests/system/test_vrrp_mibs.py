@@ -13,6 +13,8 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures
 from netconf import wait_for
 from vrrp import run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 VRRP_MIB, VRRPV3_MIB = ".1.3.6.1.2.1.68", ".1.3.6.1.2.1.207"
 
 KEEPALIVED = """

@@ -12,6 +12,8 @@ from netconf import stays, wait_for
 from verdict import Verdict
 from vrrp import instance, run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 TRACK = "<track-script><script>it</script></track-script>"
 
 

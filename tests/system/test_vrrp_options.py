@@ -9,6 +9,8 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures
 from netconf import RpcError, wait_for
 from vrrp import instance, run, vrrp
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 @pytest.mark.parametrize("content, words", [
     (instance() + instance("other", address="10.9.0.2"), "the same interface"),

@@ -7,6 +7,8 @@ import pytest
 from netconf import RpcError
 from vrrp import VRRP, action, instance, vrrp
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):

@@ -9,6 +9,8 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures
 from netconf import wait_for
 from vrrp import ADDRESS, instance, run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 ADDRESS_6 = "2001:db8::1"
 WITH_IPV6 = (f"<excluded-address><address>{ADDRESS_6}</address><prefix-length>64</prefix-length>"
              "</excluded-address>")

@@ -16,6 +16,8 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes, fixture_pair  # noqa: 
 from netconf import wait_for
 from vrrp import VRRP, instance
 
+pytestmark = pytest.mark.engine("keepalived")
+
 WRITER = "<community><name>writer</name><write-as>admin</write-as></community>"
 PRIORITY, PREEMPT, ACCEPT, SECONDARIES, LINKBEAT, DELETED = (
     f"{INSTANCE}.{column}" for column in (7, 13, 27, 28, 29, 33))

@@ -12,6 +12,8 @@ from netconf import wait_for
 from verdict import Verdict, wait_until_well
 from vrrp import instance, run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 OWN = "192.0.2.80"
 STATIC = f"<static-address><address>{OWN}</address><interface>lo</interface></static-address>"
 ALONE = "<run-without-instances>true</run-without-instances>"

@@ -13,6 +13,8 @@ from netconf import stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
 from vrrp import ADDRESS, instance, run
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 def lasting(session, kind):
     """Wait for the alarm of a kind. Returns its condition."""

@@ -11,6 +11,8 @@ from kit.vrrp_nodes import fixture_bridge, fixture_nodes, with_path  # noqa: F40
 from netconf import wait_for
 from vrrp import instance, run, vrrp
 
+pytestmark = pytest.mark.engine("keepalived")
+
 
 def reason(node):
     with node.daemon.session() as session:

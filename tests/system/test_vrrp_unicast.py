@@ -13,6 +13,8 @@ from kit.pairs import directors
 from netconf import stays, wait_for
 from vrrp import Node
 
+pytestmark = pytest.mark.engine("keepalived")
+
 WEB = "set vrrp instance web"
 RELOAD = "reloading keepalived, as an interface"
 

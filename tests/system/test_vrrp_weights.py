@@ -6,6 +6,8 @@ from kit.keepalived_import import convert, router, script
 from kit.pairs import ADDRESS, SECOND, directors, instance
 from netconf import wait_for
 
+pytestmark = pytest.mark.engine("keepalived")
+
 WEB = "set vrrp instance web "
 WEIGHT = WEB + "track-script it weight "
 BRAVO = "set --member bravo vrrp instance web "
