@@ -12,7 +12,8 @@ from at_random_network import DIRECTOR, VIP, Clients
 from daemon import nacm
 from health import HEALTH, check, health
 from kit.ssh import keygen
-from netconf import SERVERS, Session, real, server, servers
+from kit.ssh_session import SshSession
+from netconf import SERVERS, real, server, servers
 from sync_table import entered
 
 HISTORY = "urn:noria:yang:noria-history"
@@ -120,23 +121,14 @@ class Service:
         return servers(server(self.name, content, VIP, self.port, operation="replace"))
 
 
-class TeamSession(Session):
+class TeamSession(SshSession):
     """The team's session, by SSH in the director's namespace."""
 
     def connect(self, daemon, timeout):
         with entered(DIRECTOR):
             link = socket.create_connection(("127.0.0.1", daemon.ssh_port))
-        self.transport = paramiko.Transport(link)
-        self.transport.banner_timeout = self.transport.auth_timeout = timeout
-        self.transport.connect(username=TEAM,
-                               pkey=paramiko.Ed25519Key(filename=str(daemon.folder / TEAM)))
-        channel = self.transport.open_session(timeout=timeout)
-        channel.settimeout(timeout)
-        channel.invoke_subsystem("netconf")
-        return channel
-
-    def __exit__(self, *exc):
-        self.transport.close()
+        return self.log_in(link, timeout, username=TEAM,
+                           pkey=paramiko.Ed25519Key(filename=str(daemon.folder / TEAM)))
 
 
 def configure_team(daemon, services):

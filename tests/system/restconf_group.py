@@ -3,14 +3,13 @@
 import contextlib
 import socket
 
-import paramiko
-
 from daemon import AGENT, nacm
 from ecmp import socket_in
 from group import Member, Network
 from group_sync import edit, in_sync
 from kit.ssh import keygen
-from netconf import SERVERS, Session, wait_for
+from kit.ssh_session import SshSession
+from netconf import SERVERS, wait_for
 from restconf import HASH, PASSWORD, Client, basic, settings
 
 
@@ -37,19 +36,10 @@ def connect(member, port):
     return made
 
 
-class UserSession(Session):
+class UserSession(SshSession):
     def connect(self, path, timeout):
         """path: the member and the user."""
-        self.transport = paramiko.Transport(connect(path[0], 830))
-        self.transport.banner_timeout = self.transport.auth_timeout = timeout
-        self.transport.connect(username=path[1], password=PASSWORD)
-        channel = self.transport.open_session(timeout=timeout)
-        channel.settimeout(timeout)
-        channel.invoke_subsystem("netconf")
-        return channel
-
-    def __exit__(self, *exc):
-        self.transport.close()
+        return self.log_in(connect(path[0], 830), timeout, username=path[1], password=PASSWORD)
 
 
 class WiredMember(Member):

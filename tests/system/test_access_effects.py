@@ -5,15 +5,10 @@ import re
 import pytest
 from ncclient.operations import RPCError
 
+from kit.logins import fixture_users  # noqa: F401 (a fixture)
 from netconf import BASE
-from users import Users
 
 WEIGHT = "set virtual-server web real-server 10.0.0.1 80 weight 9"
-
-
-@pytest.fixture(name="users")
-def fixture_users(daemon_factory, tmp_path):
-    return Users(daemon_factory, tmp_path)
 
 
 def test_a_reader_cannot_block_or_undo_the_work_of_others(users):

@@ -10,12 +10,10 @@ import pytest
 import yaml
 
 from daemon import SOURCE, make_user
-from group import Network
 from group_sync import weight
-from kit.pairs import ADDRESS, Director
+from kit.pairs import ADDRESS, director_network
 from netconf import AGENT, BASE, wait_for
 from playbooks import CURRENT, PLAYBOOKS, ansible, fleet_player, host, play_of
-from vrrp import Node
 
 pytestmark = pytest.mark.skipif(not shutil.which("ansible-playbook"),
                                 reason="ansible is not installed")
@@ -54,21 +52,13 @@ def test_ansible_lint_finds_nothing(tmp_path):
 @pytest.fixture(name="machines")
 def fixture_machines(tmp_path):
     """Two nodes whose agents have never run, and have the shipped configuration."""
-    with Network(tmp_path) as network:
-        network.member_class = Director
-        network.switch.ip("address add 192.0.2.200/24 dev switch0")
+    with director_network(tmp_path) as network:
         members = [network.add() for _ in range(2)]
         for member in members:
             group = re.search("<device-group.*", member.config.read_text())[0]
             member.config.write_text((SOURCE / "dist" / "noria.xml").read_text() + group)
             member.start_service()
-        try:
-            yield members
-        finally:
-            for member in members:
-                member.stop_service()
-                member.stop()
-                Node(member.number, member).kill_keepalived()
+        yield members
 
 
 def commits(member):

@@ -7,17 +7,13 @@ import subprocess
 import pytest
 
 from director import director, directors, run
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.ipvs import failing
 from netconf import RpcError, real, server, servers, wait_for
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 STATUS = "virtual-servers/virtual-server/bind-address/oper-status"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
 
 
 @pytest.fixture(name="nic")

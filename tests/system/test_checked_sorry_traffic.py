@@ -8,6 +8,7 @@ import pytest
 
 from cli import noria
 from health import HASTY, QUICK, Listener, check, health
+from kit.daemons import fixture_plain_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import HTTP, weights
 from kit.traffic import CLEANUP, HANDLER, Traffic, fetch, set_up_network
 from netconf import real, server, servers, stays, wait_for
@@ -69,11 +70,6 @@ def fixture_webs(ipvs):
         for web in webs:
             web.end()
         subprocess.run(["sh", "-c", "ip link del to-web3; ip netns del web3" + CLEANUP], check=True)
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory()
 
 
 def sorry(address, content=""):

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from cli import Terminal, noria
+from kit.daemons import configured
 from kit.steering import order_of, sum_of
 from netconf import real, server, servers, wait_for
 
@@ -18,10 +19,8 @@ LOCALIZE = ("call", "localize-snmp-password", "protocol", "sha256", "password", 
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(null="all")
-    with daemon.session() as session:
-        session.set(servers(server("web", real(ONE, 80) + real(TWO, 80), mark=1)))
-    return daemon
+    return configured(daemon_factory(null="all"),
+                      servers(server("web", real(ONE, 80) + real(TWO, 80), mark=1)))
 
 
 def offered(daemon, *words):

@@ -10,15 +10,11 @@ import pytest
 
 from cli import NORIA, Terminal, noria
 from daemon import BUILD, SOURCE, YANG_DIRS, nacm
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.ssh import keygen
 from netconf import server, servers, wait_for
 
 WEB = ["virtual-server", "web"]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def do(daemon, line, **options):

@@ -5,13 +5,9 @@ import re
 import pytest
 
 from cli import Terminal, noria
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 
 SET = "set virtual-server web address 192.0.2.80 port 80"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="prompt")

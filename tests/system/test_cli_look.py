@@ -11,15 +11,11 @@ import pytest
 from cli import COLOUR, Terminal, in_terminal, noria, width
 from daemon import free_port, nacm
 from health import QUICK, Listener, check, health
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.ssh import keygen
 from netconf import AGENT, real, server, servers, wait_for
 
 WIDE = "倉庫 dépôt"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="shop")

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from cli import Terminal, advice_of, follow_advice, noria
+from kit.daemons import configured
 from kit.steering import act, order_of, sum_of
 from netconf import real, server, servers, wait_for
 
@@ -15,12 +16,9 @@ ONE, TWO = "10.0.0.1", "10.0.0.2"
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(null="all")
-    with daemon.session() as session:
-        session.set(servers(
-            server("web", real(ONE, 80) + real(TWO, 80) + real("2001:db8::1", 80), mark=1) +
-            server("mail", real(ONE, 25) + real(ONE, 465), mark=2)))
-    return daemon
+    return configured(daemon_factory(null="all"), servers(
+        server("web", real(ONE, 80) + real(TWO, 80) + real("2001:db8::1", 80), mark=1) +
+        server("mail", real(ONE, 25) + real(ONE, 465), mark=2)))
 
 
 def test_cli_drains_a_real_server_and_gives_it_back(daemon, session):

@@ -7,6 +7,7 @@ import subprocess
 import pytest
 
 from cli import in_terminal, noria
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.steering import act
 from kit.traffic import Traffic, fixture_network  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
@@ -36,11 +37,6 @@ def fixture_silent_port():
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
         yield taken.getsockname()[1]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def line_of(done, what):

@@ -7,26 +7,15 @@ import pytest
 from cli import in_terminal, noria
 from daemon import free_port
 from health import QUICK, Listener, check, health
-from kit.metrics import settings
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
+from kit.status_pages import fixture_port  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
-from status_page import TOKEN, page
+from status_page import page
 from verdict import Verdict, wait_until_well
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 
 CLASSES = {"32": "well", "33": "worse", "31;1": "bad", "36": "unknown"}
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
-
-
-@pytest.fixture(name="port")
-def fixture_port(session):
-    port = free_port()
-    session.set(settings(port, f"<token>{TOKEN}</token>"))
-    return port
 
 
 def checked_server(name, number, *ports):

@@ -7,14 +7,10 @@ import pytest
 
 from cli import noria
 from kit.connections import WEB, fixture_busy  # noqa: F401 (a fixture)
+from kit.daemons import fixture_plain_daemon  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
 
 pytestmark = pytest.mark.kernel
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory()
 
 
 @pytest.mark.usefixtures("busy")

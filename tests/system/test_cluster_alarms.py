@@ -6,17 +6,11 @@ import time
 
 import pytest
 
-from cluster import CLUSTER, Cluster, dummy, look, order
-from kit.clusters import alarms, configure, resource
+from cluster import CLUSTER, look, order
+from kit.clusters import alarms, configure, fixture_lone_cluster, resource  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
 
 pytestmark = pytest.mark.engine("pacemaker")
-
-
-@pytest.fixture(name="cluster", scope="module")
-def fixture_cluster(tmp_path_factory):
-    with Cluster(tmp_path_factory.mktemp("cluster"), 1, dummy("theirs")) as cluster:
-        yield cluster
 
 
 @pytest.fixture(name="agent")

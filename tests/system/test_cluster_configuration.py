@@ -8,9 +8,9 @@ import xml.etree.ElementTree as ElementTree
 import pytest
 
 from cli import noria
-from cluster import CLUSTER, Cluster, advised, dummy, look, order
+from cluster import CLUSTER, advised, dummy, look, order
 from daemon import SOURCE
-from kit.clusters import drift, pair
+from kit.clusters import drift, fixture_lone_cluster, pair  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
 
 pytestmark = pytest.mark.engine("pacemaker")
@@ -45,13 +45,6 @@ RULES = ("<location><name>office</name><set><name>office-set</name><resource>web
          "<name>resource-stickiness</name><value>9</value></option></resource-default-set>")
 
 NO_FENCING = "<without-fencing>true</without-fencing>"
-
-
-@pytest.fixture(name="cluster", scope="module")
-def fixture_cluster(tmp_path_factory):
-    """One node that somebody else has configured."""
-    with Cluster(tmp_path_factory.mktemp("cluster"), 1, dummy("theirs")) as cluster:
-        yield cluster
 
 
 @pytest.fixture(name="agent")

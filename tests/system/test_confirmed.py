@@ -12,6 +12,7 @@ from ncclient import manager
 from cli import noria
 from daemon import PERMIT_ADMIN, make_user
 from faults import fill, small_disk
+from kit.datastores import held, refused
 from netconf import AGENT, BASE, RpcError, item, items, stays, wait_for
 
 pytestmark = [pytest.mark.threads, pytest.mark.sanitized]
@@ -28,17 +29,6 @@ def confirmed(session, timeout=None, persist=None, persist_id=None):
     if persist_id:
         inside += f"<persist-id>{persist_id}</persist-id>"
     session.rpc(f"<commit>{inside}</commit>")
-
-
-def held(daemon):
-    with daemon.session() as session:
-        return session.get("null/item/held")
-
-
-def refused(session, content):
-    with pytest.raises(RpcError) as caught:
-        session.rpc(content)
-    return caught.value
 
 
 @pytest.fixture(name="old")

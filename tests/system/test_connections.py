@@ -10,6 +10,7 @@ import agentx_master as agentx
 from daemon import AGENT, nacm
 from director import director, directors, run
 from kit.connections import OTHER, WEB, fixture_busy  # noqa: F401 (a fixture)
+from kit.daemons import fixture_plain_daemon  # noqa: F401 (a fixture)
 from kit.snmp import (COMMIT_FAILED, DIRECTOR, NO_ACCESS, NO_CREATION, UNDO_FAILED, VIRTUAL,
                       WRONG_VALUE, behind, send, snmp, walk)
 from netconf import RpcError, SERVERS, real, server, servers, wait_for
@@ -18,11 +19,6 @@ from snmp_packet import integer
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 OPERATIONS = "urn:noria:yang:noria-ipvs"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory()
 
 
 def show(session, filter_="", state="ESTABLISHED"):

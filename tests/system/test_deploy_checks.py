@@ -6,6 +6,7 @@ import pytest
 
 from deploy import expect, read, run, sorry, tags
 from health import QUICK, Listener, check, checked
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, stays, wait_for
 from verdict import Verdict, wait_until_well
 
@@ -13,11 +14,6 @@ STATE, EXCEPTION = "health/status/state", "health/status/exception"
 FLOOR = "<min-servers>2</min-servers>"
 ROLE = "<alpha>true</alpha><selects-role>true</selects-role>"
 KEPT = "failed-servers-serve"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def start(count):

@@ -5,6 +5,7 @@ import pytest
 from deploy import expect, read, run, sorry, tags
 from group import Network
 from group_sync import in_sync
+from kit.daemons import configured
 from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
                           install)
 from netconf import RpcError, real, server, servers
@@ -23,10 +24,7 @@ BLUE = ("web 10.0.0.1", "web 10.0.0.9", "six 2001:db8::1")
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(null="all")
-    with daemon.session() as session:
-        session.set(SITE)
-    return daemon
+    return configured(daemon_factory(null="all"), SITE)
 
 
 @pytest.mark.sanitized

@@ -8,15 +8,12 @@ import pytest
 
 from cli import advice_of, follow_advice
 from director import director, directors, of, run
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
+from kit.datastores import refusal
 from kit.steering import judge, verdict
 from netconf import RpcError, real, server, servers, wait_for
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
 
 
 def lines(namespace=None):
@@ -107,14 +104,6 @@ def test_a_failure_elsewhere_takes_every_table_back(session, ipvs, netns):
     assert (lines("blue"), lines("green"), lines()) == before
     assert sorted(session.get("directors/director/name")) == ["a", "main"]
     assert session.get("virtual-servers/virtual-server/oper-status") == ["active"] * 2
-
-
-def refusal(session, config):
-    session.edit(config)
-    with pytest.raises(RpcError) as refused:
-        session.commit()
-    session.rpc("<discard-changes/>")
-    return refused.value
 
 
 def test_an_unknown_director_is_refused(session, ipvs, netns):

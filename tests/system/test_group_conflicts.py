@@ -6,26 +6,14 @@ import shlex
 import pytest
 
 import cli
-from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
+from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import edit, in_sync, item, items, running, servers, sync_status, weight
-from kit.device_groups import apart, configure
+from kit.device_groups import apart, configure, fixture_shared_vrrp_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
-from vrrp import Node
 
 pytestmark = pytest.mark.engine("device group")
 
 FIRST, SECOND = "real-server 198.51.100.11 80", "real-server 198.51.100.12 80"
-
-
-@pytest.fixture(scope="module", name="pair")
-def fixture_pair(tmp_path_factory):
-    with Network(tmp_path_factory.mktemp("pair")) as network:
-        members = network(2)
-        in_sync(*members)
-        yield members
-        for member in members:
-            member.stop()
-            Node(member.number, member).kill_keepalived()
 
 
 def headings(shown):

@@ -5,20 +5,13 @@ import shutil
 
 import pytest
 
-from group import Network, fixture_group_factory  # noqa: F401 (a fixture)
+from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import (DELETE, SYNC, call, commit, edit, in_sync, item, items, obey, no_server,
                         running, server, servers, sync_status, weight)
+from kit.device_groups import fixture_shared_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("device group")
-
-
-@pytest.fixture(scope="module", name="pair")
-def fixture_pair(tmp_path_factory):
-    with Network(tmp_path_factory.mktemp("pair")) as network:
-        members = network(2)
-        in_sync(*members)
-        yield members
 
 
 @pytest.fixture(autouse=True)

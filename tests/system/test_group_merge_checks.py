@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from group import Network
 from group_sync import (bare, call, commit, in_sync, item, running, server, servers, state,
                         sync_status)
+from kit.device_groups import configure, fixture_shared_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("device group")
@@ -14,19 +14,6 @@ pytestmark = pytest.mark.engine("device group")
 HISTORY = "urn:noria:yang:noria-history"
 FIRST, SECOND, THIRD = (f"real-server 198.51.100.{host} 80" for host in (11, 12, 13))
 USER, COMMUNITY = "netconf-server user", "snmp-agent community"
-
-
-@pytest.fixture(scope="module", name="pair")
-def fixture_pair(tmp_path_factory):
-    with Network(tmp_path_factory.mktemp("pair")) as network:
-        members = network(2)
-        in_sync(*members)
-        yield members
-
-
-def configure(member, *lines):
-    """Commit the lines. The line 'commit' ends an earlier commit."""
-    member.do("configure", text="\n".join([*lines, "commit", ""]))
 
 
 def apart(pair, on_alpha, on_bravo):

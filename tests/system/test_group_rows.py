@@ -1,20 +1,13 @@
 """Member values and placements: what they may name, and who may read and write them."""
 
-import pytest
-
 from group_sync import SYNC, edit
 from kit.device_groups import value
+from kit.logins import fixture_users  # noqa: F401 (a fixture)
 from kit.snmp import REAL, snmp, wait_for_snmp, walk
 from netconf import SERVERS
-from users import Users
 
 WEB = "/noria-virtual-server:virtual-servers/virtual-server[name='web']"
 WEIGHT = f"{WEB}/real-server[address='10.0.0.1'][port='80']/weight"
-
-
-@pytest.fixture(name="users")
-def fixture_users(daemon_factory, tmp_path):
-    return Users(daemon_factory, tmp_path)
 
 
 def rule(group, name, path, action):

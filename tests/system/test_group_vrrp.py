@@ -4,23 +4,12 @@ import re
 
 import pytest
 
-from group import Network
-from group_sync import edit, in_sync
+from group_sync import edit
+from kit.device_groups import fixture_shared_vrrp_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
 from vrrp import Node, instance, vrrp
 
 pytestmark = pytest.mark.engine("keepalived")
-
-
-@pytest.fixture(scope="module", name="pair")
-def fixture_pair(tmp_path_factory):
-    with Network(tmp_path_factory.mktemp("pair")) as network:
-        members = network(2)
-        in_sync(*members)
-        yield members
-        for member in members:
-            member.stop()
-            Node(member.number, member).kill_keepalived()
 
 
 def test_unicast_peers_of_a_group_may_list_all_members(pair):

@@ -2,14 +2,10 @@
 
 import pytest
 
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers, wait_for
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
 
 
 def member(name, content, operation=None):

@@ -6,19 +6,11 @@ import resource
 import pytest
 
 from health import HASTY, QUICK, Datagrams, Listener, check, checked, health, status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
+from kit.health_checks import fixture_listener, state_of  # noqa: F401 (a fixture)
 from kit.notifications import Subscriber
 from kit.steering import quorum_lost, sum_of
 from netconf import RpcError, item, items, real, server, servers, wait_for
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
-
-
-@pytest.fixture(name="listener")
-def fixture_listener():
-    return Listener()
 
 
 def test_up_down_and_back(session, listener):
@@ -109,10 +101,6 @@ def one_up_one_down(session, listener, alpha):
     wait_for(lambda: session.get("health-engine/runs") == ["2"], "both checks")
     assert state_of(session, other)["state"] == "down"
     return other, settings
-
-
-def state_of(session, listener, name="web"):
-    return status(session, name)[f"{listener.address}:{listener.port}"]
 
 
 def judged(session, listeners, name):

@@ -7,23 +7,11 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from health import QUICK, Listener, check, checked, health, status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
+from kit.health_checks import fixture_listener, state_of  # noqa: F401 (a fixture)
 from kit.notifications import Subscriber
 from kit.steering import act, sum_of
 from netconf import RpcError, real, server, servers, stays, wait_for
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
-
-
-@pytest.fixture(name="listener")
-def fixture_listener():
-    return Listener()
-
-
-def state_of(session, listener, name="web"):
-    return status(session, name)[f"{listener.address}:{listener.port}"]
 
 
 @contextlib.contextmanager

@@ -7,6 +7,7 @@ import pytest
 
 from health import check, checked, status, wait_state
 from kit.bfd import WEB, fixture_neighbor_of  # noqa: F401 (a fixture)
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import real, stays, wait_for
 from vrrp import run
 
@@ -17,11 +18,6 @@ pytestmark = [pytest.mark.skipif(not shutil.which("keepalived"),
 RARE = "<warmup>0</warmup><delay-loop>60</delay-loop><timeout>8</timeout><retry>0</retry>"
 SESSION = ("<bfd><desired-min-tx-interval>50000</desired-min-tx-interval>"
            "<required-min-rx-interval>50000</required-min-rx-interval></bfd>")
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def watched(neighbor, kind=SESSION):

@@ -4,26 +4,15 @@ import datetime
 import os
 import signal
 
-import pytest
-
 from daemon import free_port
 from health import QUICK, Listener, check, checked, request_head, status, wait_state
-from kit.health_checks import DAY, WARNING, Site
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
+from kit.health_checks import DAY, WARNING, fixture_site  # noqa: F401 (a fixture)
 from kit.metrics import scrape, settings
 from netconf import wait_for
 from processes import children
-from real_servers import make_certificates, renew_certificate, run
+from real_servers import renew_certificate, run
 from verdict import Verdict
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
-
-
-@pytest.fixture(name="site")
-def fixture_site(tmp_path):
-    return Site(make_certificates(tmp_path / "tls"))
 
 
 def renew(session, site, begin, end):

@@ -6,16 +6,12 @@ import signal
 import pytest
 
 from health import QUICK, Listener, check, checked, status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import NAME, fine
 from netconf import wait_for
 from processes import assert_without_rights, children, hanging, status_of
 
 pytestmark = pytest.mark.confined
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="listener")

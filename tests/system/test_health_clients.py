@@ -12,17 +12,13 @@ import pytest
 
 import real_servers
 from health import wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.health_clients import MARIADB, PSQL, ROWS, VERIFY, Pair
 from netconf import wait_for
 from real_servers import PASSWORD, renew_certificate
 from verdict import Verdict
 
 DAY = 86400
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="pair")

@@ -6,13 +6,9 @@ import time
 import pytest
 
 from health import Datagrams, Listener, hear_and_say, set_check, wait_error, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 
 pytestmark = pytest.mark.sanitized
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def answer_to(question, code=0, records=b"", count=0):

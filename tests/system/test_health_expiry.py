@@ -7,23 +7,14 @@ import pytest
 
 import real_servers
 from health import status, wait_state
-from kit.health_checks import DAY, WARNING, Site
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
+from kit.health_checks import DAY, WARNING, fixture_site  # noqa: F401 (a fixture)
 from kit.health_clients import ROWS, VERIFY, Pair
 from netconf import wait_for
-from real_servers import AUTHORITY, make_certificates, run
+from real_servers import AUTHORITY, run
 from verdict import Verdict
 
 OWN = "<certificate-file>{tls}/client.pem</certificate-file><key-file>{tls}/client.key</key-file>"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
-
-
-@pytest.fixture(name="site")
-def fixture_site(tmp_path):
-    return Site(make_certificates(tmp_path / "tls"))
 
 
 def issue(tls, name, end, issuer="ca", begin=-90):

@@ -16,6 +16,7 @@ import pytest
 
 import real_servers
 from health import Datagrams, Listener, check, health, hear_and_say, lines, status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import real, server as virtual, servers, wait_for
 from processes import children
 
@@ -64,11 +65,6 @@ PORTLESS = {"ping", "bfd", "command", "file", "process", "on", "off"}
 
 HUNG = 50
 FAREWELLS = 2  # the last stages, which follow the result: the logout, and the end of TLS
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def fall_silent(client, _):

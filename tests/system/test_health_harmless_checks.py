@@ -11,6 +11,7 @@ import databases
 import real_servers
 from databases import DIRECTOR, mariadb, output, psql, redis_cli, running_pgbouncer
 from health import QUICK, check, checked, status
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.health_clients import ROWS as CLIENTS
 from netconf import real, wait_for
 from real_servers import PASSWORD, running
@@ -51,11 +52,6 @@ class Director:
         with self.checking(port, [check("it", kind)]) as read:
             [result] = wait_for(lambda: [each for each in read() if int(each["runs"])], "a run")
         return result.get("last-error", "")
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="director")

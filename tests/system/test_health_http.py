@@ -10,16 +10,12 @@ import pytest
 
 from health import (HASTY, QUICK, Listener, check, health, lines, request_head, set_check,
                     status, wait_error, wait_state)
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import server, servers, wait_for
 from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
 OK = b"HTTP/1.1 200 OK\r\n"
 BOTH = {"own": "", "libcurl": "<max-redirects>1</max-redirects>"}
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def set_both(session, content, own, libcurl):

@@ -13,16 +13,12 @@ import real_servers
 from cli import follow_advice
 from databases import psql, redis_cli
 from health import status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import wait_for
 from real_servers import running
 from verdict import Verdict
 
 PAGE = "docs/health.md"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def follow(daemon, section, server, number=0, api=0):

@@ -10,6 +10,7 @@ import pytest
 
 import real_servers
 from health import HASTY, check, checked, health, status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import real, server as virtual, servers, wait_for
 from real_servers import PASSWORD
 
@@ -216,11 +217,6 @@ ASKED = {
         "tls": (0, f"<mysql>{LOGIN}<tls>true</tls></mysql>", "does not offer TLS"),
     },
 }
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def open_folder():

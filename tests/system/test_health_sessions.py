@@ -7,15 +7,11 @@ import pytest
 
 from health import (HASTY, Listener, check, checked, hear_and_say, lines, set_check, status,
                     wait_error, wait_state)
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
 from verdict import Verdict
 
 pytestmark = pytest.mark.sanitized
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 # Mail and FTP, by libcurl

@@ -8,17 +8,13 @@ import pytest
 
 from cli import noria
 from health import HASTY, QUICK, Listener, check, checked, status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import DIALOGUE, NAME, fine
 from netconf import wait_for
 from processes import children, hanging
 from verdict import Verdict, wait_until_not_well, wait_until_well
 
 ALARMS = "alarms/alarm-list/alarm/alarm-type-id"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.mark.parametrize("alpha", ["false", "true"])

@@ -8,6 +8,7 @@ import pytest
 
 import real_servers
 from health import check, health
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import HTTP, weights
 from kit.traffic import Traffic, fetch
 from netconf import real, server, servers, stays, wait_for
@@ -33,11 +34,6 @@ def fixture_webs(all_webs):
         if not web.process:
             web.start()
     return all_webs
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
 
 
 def until(wanted, seconds):

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 from health import check, health, status
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import real, server, servers, stays, wait_for
 
 # They wait for a minute each.
@@ -40,11 +41,6 @@ def fixture_far():
     subprocess.run(["sh", "-ec", SETUP], check=True)
     yield
     subprocess.run(["sh", "-ec", "ip link del near; ip netns del far"], check=True)
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
 
 
 def listen(count=COUNT):

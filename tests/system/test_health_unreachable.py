@@ -10,6 +10,7 @@ import subprocess
 import pytest
 
 from health import check, health, status
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
 
 pytestmark = pytest.mark.kernel
@@ -78,11 +79,6 @@ def fixture_far():
     shell(SETUP)
     yield
     shell("ip link del near; ip netns del far")
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
 
 
 def checks(session):

@@ -4,6 +4,7 @@ import pytest
 
 from cli import noria
 from kit.alarms import AGES
+from kit.daemons import configured
 from kit.notifications import Subscriber
 from kit.steering import HOST, OTHER, act, drain, hosts, order_of, resume, sum_of
 from netconf import RpcError, real, server, servers, wait_for
@@ -15,12 +16,9 @@ pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
     """Two virtual servers with the same two hosts."""
-    daemon = daemon_factory(null="all")
-    with daemon.session() as session:
-        session.set(servers("".join(
-            server(name, real(HOST, port) + real(OTHER, port), "192.0.2.1", port)
-            for name, port in (("web", 80), ("mail", 25)))))
-    return daemon
+    return configured(daemon_factory(null="all"), servers("".join(
+        server(name, real(HOST, port) + real(OTHER, port), "192.0.2.1", port)
+        for name, port in (("web", 80), ("mail", 25)))))
 
 
 def weights(session, address=HOST):

@@ -6,16 +6,11 @@ import subprocess
 import pytest
 
 from cli import advice_of, follow_advice
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.ipvs import DIRECTOR, table
 from netconf import RpcError, real, server, servers, wait_for
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
-
 
 WEB = server("web", "<scheduler>rr</scheduler>" + real("10.0.0.1", 8080, "<weight>3</weight>")
              + real("10.0.0.2", 80), "192.0.2.1", 80)

@@ -5,14 +5,10 @@ import subprocess
 import pytest
 
 from director import director, directors, run
+from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory(null=True)
 
 
 def lines(ipvs, *options):

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 from daemon import AGENT, free_port
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import settings
 from netconf import wait_for
 from processes import children
@@ -17,11 +18,6 @@ from verdict import Verdict, wait_until_well
 LISTENERS = {"noria-ssh": "/noria-agent:netconf-server/listen[name='test']",
              "noria-snmp": "/noria-agent:snmp-agent/listen[name='test']",
              "noria-http": "/noria-metrics:metrics/openmetrics"}
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def resources(session, kind):

@@ -6,17 +6,13 @@ import socket
 import pytest
 
 from health import QUICK, Listener, check, checked, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.mail import (MailServer, figures, fixture_sendmail, mail,  # noqa: F401 (a fixture)
                       recipient)
 from netconf import RpcError, real, server, servers, stays, wait_for
 from verdict import Verdict
 
 SOON = "<delay>0</delay><node-name>lb1</node-name><from>noria@lb1.example</from>"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def test_a_server_that_goes_down_is_told_by_sendmail(session, sendmail):

@@ -5,18 +5,13 @@ import re
 import pytest
 
 from cli import advice_of, follow_advice, noria
+from kit.logins import fixture_users  # noqa: F401 (a fixture)
 from kit.snmp import REAL, WEIGHT, put, rows, wait_for_snmp
 from netconf import AGENT, RpcError, item, items, real, server, servers, wait_for
-from users import Users
 
 SET_WEIGHT = "set virtual-server web real-server 10.0.0.1 80 weight"
 LOCK = "<lock><target><candidate/></target></lock>"
 UPDATE = '<update xmlns="urn:ietf:params:xml:ns:yang:ietf-netconf-private-candidate"/>'
-
-
-@pytest.fixture(name="users")
-def fixture_users(daemon_factory, tmp_path):
-    return Users(daemon_factory, tmp_path)
 
 
 def weight(value):

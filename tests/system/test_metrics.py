@@ -12,17 +12,12 @@ import pytest
 
 from daemon import free_port
 from health import QUICK, Listener, check, checked
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import METRICS, alarms, fetch, own, scrape, settings, threshold, values
 from kit.snmp import NORIA, wait_for_snmp, walk
 from netconf import RpcError, real, server, servers, stays, wait_for
 
 OPEN = "application/openmetrics-text"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    """A daemon whose virtual servers need no kernel."""
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="port")

@@ -8,17 +8,13 @@ import ssl
 import pytest
 
 from daemon import free_port
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import settings
 from netconf import wait_for
 from processes import assert_without_rights, children, status_of
 from status_page import BEARER, TOKEN, fetch
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="port")

@@ -15,23 +15,12 @@ import pytest
 import restconf
 from daemon import AGENT, free_port, make_certificate, nacm
 from health import QUICK, Listener, check, checked
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import METRICS, settings
 from kit.ssh import hash_of
+from kit.status_pages import fixture_port  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers, wait_for
 from status_page import BEARER, EVIL, OLGA, TOKEN, Words, add_olga, basic, commit, fetch, page
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    """A daemon whose virtual servers need no kernel."""
-    return daemon_factory(null="all")
-
-
-@pytest.fixture(name="port")
-def fixture_port(session):
-    port = free_port()
-    session.set(settings(port, f"<token>{TOKEN}</token>"))
-    return port
 
 
 def test_metrics_page_tells_what_is_down_and_why(session, port):

@@ -9,6 +9,7 @@ import pytest
 from browser import Browser
 from daemon import free_port
 from health import QUICK, Listener, check, checked
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import settings
 from netconf import real, server, servers, stays, wait_for
 from status_page import EVIL, TOKEN, add_olga, commit
@@ -55,12 +56,6 @@ REQUESTS = "return performance.getEntriesByType('resource').length"
 def fixture_browser():
     with Browser() as browser:
         yield browser
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    """A daemon whose virtual servers need no kernel."""
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="url")

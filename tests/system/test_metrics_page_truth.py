@@ -11,6 +11,7 @@ import pytest
 from cli import noria
 from daemon import free_port
 from health import Listener
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import wait_for
 from status_page import BEARER, OLGA, TOKEN, add_olga, commit, fetch, page, text_of
 
@@ -18,11 +19,6 @@ SERVERS = "/noria-virtual-server:virtual-servers"
 CHECKS = "health delay-loop 200ms warmup 1s retry 0 check port tcp"
 HISTORY = ["set metrics sampling interval 1",
            "set metrics-history enabled true archive 1 period 10800"]
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 @pytest.fixture(name="port")

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 from health import HEALTH, QUICK, Listener, check, checked, health, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers, wait_for
 
 
@@ -31,11 +32,6 @@ class Reader:
 
     def wait(self, *lines):
         wait_for(lambda: set(lines) <= set(self.lines()), f"{lines}: {self.lines()}")
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def fifo(path, more="", operation=None):

@@ -11,7 +11,8 @@ from ncclient.xml_ import to_ele
 
 from daemon import nacm
 from kit.access import HASH
-from netconf import NULL, RpcError, item, items, wait_for
+from kit.datastores import refused
+from netconf import NULL, item, items, wait_for
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.threads]
 
@@ -29,12 +30,6 @@ def on_item(name, content):
 
 def said(reply):
     return re.findall(r"<(?:\w+:)?said[^>]*>([^<]*)<", reply)
-
-
-def refused(session, content):
-    with pytest.raises(RpcError) as caught:
-        session.rpc(content)
-    return caught.value
 
 
 def test_an_rpc_is_carried_out_and_answers(session):

@@ -10,6 +10,7 @@ from ncclient.xml_ import to_ele
 
 from daemon import nacm
 from kit.access import HASH
+from kit.daemons import configured
 from kit.notifications import Subscriber, when
 from kit.steering import act, action_on, judge, order_of, sum_of, verdict
 from netconf import RpcError, real, server, servers, wait_for
@@ -23,10 +24,7 @@ WEB = server("web", real("10.0.0.1", 80) + real("10.0.0.2", 80) +
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(null="all")
-    with daemon.session() as session:
-        session.set(servers(WEB))
-    return daemon
+    return configured(daemon_factory(null="all"), servers(WEB))
 
 
 def refused(session, *arguments, **options):

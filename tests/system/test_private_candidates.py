@@ -9,8 +9,8 @@ from ncclient.xml_ import to_ele
 from group import Network
 from group_sync import in_sync
 from kit.limits import met, setting, state
+from kit.logins import fixture_users  # noqa: F401 (a fixture)
 from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
-from users import Users
 
 pytestmark = pytest.mark.sanitized
 
@@ -57,11 +57,6 @@ def fixture_own(daemon, session):
     session.set(values(a=1, b=1))
     with private(daemon) as own:
         yield own
-
-
-@pytest.fixture(name="users")
-def fixture_users(daemon_factory, tmp_path):
-    return Users(daemon_factory, tmp_path)
 
 
 def test_three_candidates_do_not_meet(daemon, session, own):

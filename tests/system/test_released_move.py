@@ -5,11 +5,9 @@ import shutil
 import pytest
 
 from daemon import SOURCE
-from group import Network
-from kit.pairs import Director
+from kit.pairs import director_network
 from kit.planned_moves import REBOOTED, is_back, leaf, wait_for_leaf
 from netconf import wait_for
-from vrrp import Node
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.move"))
 # A case takes 18 seconds, so only the last release's is in the default tier.
@@ -20,22 +18,14 @@ CASES = [*(pytest.param(folder, marks=pytest.mark.release) for folder in RELEASE
 @pytest.fixture(name="pair", params=CASES, ids=lambda folder: folder.stem)
 def fixture_pair(request, tmp_path):
     """Two members with the recorded state folders. Their agents do not run yet."""
-    with Network(tmp_path) as network:
-        network.member_class = Director
-        network.switch.ip("address add 192.0.2.200/24 dev switch0")
+    with director_network(tmp_path) as network:
         pair = network.add(), network.add()
-        try:
-            for member in pair:
-                shutil.copytree(request.param / member.name, member.state)
-                # The recording has the same made-up boot. Another one would end the move.
-                member.prefix = [*member.prefix, *REBOOTED, str(member.folder)]
-                member.start_service()
-            yield pair
-        finally:
-            for member in pair:
-                member.stop_service()
-                member.stop()
-                Node(member.number, member).kill_keepalived()
+        for member in pair:
+            shutil.copytree(request.param / member.name, member.state)
+            # The recording has the same made-up boot. Another one would end the move.
+            member.prefix = [*member.prefix, *REBOOTED, str(member.folder)]
+            member.start_service()
+        yield pair
 
 
 def test_a_maintenance_that_a_release_has_begun_is_undone_if_the_successor_fails(pair):

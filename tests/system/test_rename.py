@@ -7,6 +7,7 @@ import pytest
 
 from cli import noria
 from health import Listener, status, wait_state
+from kit.commands import do
 from kit.metrics_history import history, known
 from netconf import RpcError, item, items, server, servers, wait_for
 
@@ -22,12 +23,6 @@ def fixture_daemon(daemon_factory):
               f"set virtual-server {OLD} real-server {TWO}:80",
               "set virtual-server dns address 192.0.2.53:53", "commit")
     return daemon
-
-
-def do(daemon, line):
-    done = noria(daemon, *line.split())
-    assert done.status == 0, done.err
-    return done.out
 
 
 def configure(daemon, *lines):

@@ -4,14 +4,15 @@ import contextlib
 import dataclasses
 import os
 import random
+import socket
 import urllib.parse
 from xml.sax.saxutils import escape
 
-import paramiko
 import pytest
 
 from daemon import NACM
-from netconf import SERVERS, RpcError, Session
+from kit.ssh_session import SshSession
+from netconf import SERVERS, RpcError
 from restconf import DATA, PASSWORD, VS, Server
 
 ROUNDS = 400
@@ -42,20 +43,12 @@ RULES = Node("rule-list", keys=(Node("name", ("x", "y", "a/b,c", "it's")),), chi
 TOPS = [(VS, SERVERS, "virtual-servers", SERVER)] * 3 + [("ietf-netconf-acm", NACM, "nacm", RULES)]
 
 
-class SshSession(Session):
+class PortSession(SshSession):
     def connect(self, path, timeout):
         """path: the port and the user."""
-        self.transport = paramiko.Transport(("127.0.0.1", path[0]))
-        self.transport.banner_timeout = self.transport.auth_timeout = timeout
-        self.transport.sock.setsockopt(6, 1, 1)  # TCP_NODELAY
-        self.transport.connect(username=path[1], password=PASSWORD)
-        channel = self.transport.open_session(timeout=timeout)
-        channel.settimeout(timeout)
-        channel.invoke_subsystem("netconf")
-        return channel
-
-    def __exit__(self, *exc):
-        self.transport.close()
+        link = socket.create_connection(("127.0.0.1", path[0]))
+        link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return self.log_in(link, timeout, username=path[1], password=PASSWORD)
 
 
 def content(dice, node, whole=True):
@@ -137,7 +130,7 @@ def test_random_edits_do_the_same_on_both_wires(twins):
     parts = f'<filter><virtual-servers xmlns="{SERVERS}"/><nacm xmlns="{NACM}"/></filter>'
     with contextlib.ExitStack() as stack:
         roots = [stack.enter_context(agent.session()) for agent in twins]
-        users = [(stack.enter_context(SshSession((twins[0].ssh_port, name))),
+        users = [(stack.enter_context(PortSession((twins[0].ssh_port, name))),
                   stack.enter_context(twins[1].client(name))) for name in ("admin", "olga")]
         for number in range(ROUNDS):
             config, *request = random_edit(dice)

@@ -15,11 +15,6 @@ pytestmark = pytest.mark.confined
 KEPT = {"CAP_DAC_OVERRIDE": 1, "CAP_DAC_READ_SEARCH": 2, "CAP_NET_ADMIN": 12}
 
 
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null=True)
-
-
 def root_of(daemon):
     """Just after the agent's start, a second child may briefly be named noria-root."""
     return wait_for(lambda: len(found := children(daemon.process.pid, "noria-root")) == 1 and found,

@@ -8,7 +8,8 @@ import pytest
 
 from cli import advice_of, follow_advice
 from director import director, directors, of, run
-from netconf import RpcError, real, server, servers, wait_for
+from kit.datastores import refusal
+from netconf import real, server, servers, wait_for
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -35,14 +36,6 @@ def parameter(name, namespace=None):
 
 def sync_daemons(namespace=None):
     return run("ipvsadm", "-l", "--daemon", namespace=namespace).splitlines()
-
-
-def refusal(session, config):
-    session.edit(config)
-    with pytest.raises(RpcError) as refused:
-        session.commit()
-    session.rpc("<discard-changes/>")
-    return refused.value
 
 
 def test_timeouts(daemon, session):

@@ -10,6 +10,7 @@ from cli import noria
 from daemon import free_port
 from kit.metrics import settings
 from kit.snmp import wait_for_snmp
+from kit.storage import fixture_running  # noqa: F401 (a fixture)
 from munin import Node as Munin
 from netconf import wait_for
 from shared_storage import StorageNode, file_system, group, logical, storage
@@ -21,12 +22,6 @@ pytestmark = [pytest.mark.kernel, pytest.mark.engine("LVM")]
 SIZE = 256
 KEEP = "<when-removed>keep-data</when-removed>"
 DESTROY = "<when-removed>destroy-data</when-removed>"
-
-
-@pytest.fixture(name="running", scope="module")
-def fixture_running(tmp_path_factory):
-    with StorageNode(tmp_path_factory.mktemp("node")).at_work() as node:
-        yield node
 
 
 def remove_all(node):

@@ -10,7 +10,7 @@ import pytest
 
 from daemon import AGENT, free_port
 from kit.snmp import (AGENT_VERSION, CONNECTIONS, NAME, NORIA, REAL, SERVERS, VIRTUAL, Snmpd,
-                      is_silent, run, snmp, subagent_of, wait_for_snmp, walk)
+                      is_silent, run, snmp, start_with_snmp, subagent_of, wait_for_snmp, walk)
 from netconf import RpcError, server, servers, wait_for
 from snmp_packet import GET, NOTHING, message
 from vrrp import action, instance, vrrp
@@ -23,11 +23,7 @@ ORDER_REASON = f"{NORIA}.4.1.1.18"  # of a VRRP instance
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(start=False)
-    daemon.config.write_text(daemon.default_configuration() + SERVERS)
-    daemon.start()
-    wait_for_snmp(daemon)
-    return daemon
+    return start_with_snmp(daemon_factory, SERVERS, null=False)
 
 
 def test_net_snmp_warns_of_nothing(daemon):

@@ -7,7 +7,7 @@ import socket
 import pytest
 
 from daemon import free_port
-from kit.snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
+from kit.snmp import AGENT_VERSION, NORIA, fixture_snmp_daemon, snmp, walk  # noqa: F401 (a fixture)
 from kit.snmp_traps import (COLD_START, SELF_TEST, fixture_receivers,  # noqa: F401 (a fixture)
                             self_test, target)
 from kit.snmp_users import agent, user, v3
@@ -21,13 +21,6 @@ NAME = "noria-snmp"
 BOOTS, TIME = ".1.3.6.1.6.3.10.2.1.2.0", ".1.3.6.1.6.3.10.2.1.3.0"
 END_OF_VIEW = 0x82
 IN_PACKETS, IN_NEXTS = ".1.3.6.1.2.1.11.1.0", ".1.3.6.1.2.1.11.16.0"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(null="all")
-    wait_for_snmp(daemon)
-    return daemon
 
 
 def number(daemon, name):

@@ -12,7 +12,7 @@ import time
 import pytest
 
 from daemon import free_port
-from kit.snmp import AGENT_VERSION, NORIA, snmp, wait_for_snmp, walk
+from kit.snmp import AGENT_VERSION, NORIA, fixture_snmp_daemon, snmp, walk  # noqa: F401 (a fixture)
 from kit.snmp_users import agent, user, v3
 from netconf import wait_for
 from snmp_packet import (GAUGE, GET, GETBULK, NOTHING, SET, SEQUENCE, STRING, ask, integer, message,
@@ -21,13 +21,6 @@ from snmp_packet import (GAUGE, GET, GETBULK, NOTHING, SET, SEQUENCE, STRING, as
 BAD_COMMUNITIES, BAD_USES, PARSE_ERRORS = (f".1.3.6.1.2.1.11.{n}.0" for n in (4, 5, 6))
 UNKNOWN_USERS, WRONG_DIGESTS = ".1.3.6.1.6.3.15.1.1.3.0", ".1.3.6.1.6.3.15.1.1.5.0"
 COUNTERS = (BAD_COMMUNITIES, BAD_USES, UNKNOWN_USERS, WRONG_DIGESTS)
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(null="all")
-    wait_for_snmp(daemon)
-    return daemon
 
 
 def count(daemon, name):

@@ -4,8 +4,8 @@ import bisect
 
 import pytest
 
-from kit.snmp import (AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, Snmpd, run, snmp, subagent_of,
-                      wait_for_snmp)
+from kit.snmp import (AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, Snmpd, run, snmp,
+                      start_with_snmp, subagent_of)
 from kit.snmp_traps import self_test
 from kit.snmp_users import agent
 from netconf import wait_for
@@ -19,11 +19,7 @@ AT_ONCE = 40
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(start=False, null="all")
-    daemon.config.write_text(daemon.default_configuration() + SERVERS)
-    daemon.start()
-    wait_for_snmp(daemon)
-    return daemon
+    return start_with_snmp(daemon_factory, SERVERS)
 
 
 def numbers(name):

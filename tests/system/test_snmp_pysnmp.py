@@ -6,7 +6,7 @@ from pysnmp.proto.rfc1902 import Counter64, Gauge32, OctetString
 from pysnmp.smi.rfc1902 import ObjectIdentity, ObjectType
 
 from daemon import nacm
-from kit.snmp import AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, snmp, wait_for_snmp
+from kit.snmp import AGENT_VERSION, NORIA, REAL, SERVERS, VIRTUAL, snmp, start_with_snmp
 from kit.snmp_manager import Manager
 from kit.snmp_users import AUTH, PRIVACY, agent, user
 
@@ -17,11 +17,7 @@ ANN = hlapi.UsmUserData("ann", AUTH, PRIVACY, authProtocol=hlapi.usmHMAC192SHA25
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(start=False, null="all")
-    daemon.config.write_text(daemon.default_configuration() + nacm() + SERVERS)
-    daemon.start()
-    wait_for_snmp(daemon)
-    return daemon
+    return start_with_snmp(daemon_factory, nacm() + SERVERS)
 
 
 @pytest.mark.parametrize("identity", [V2C, ANN], ids=["v2c", "v3"])

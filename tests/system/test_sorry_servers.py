@@ -3,6 +3,7 @@
 import pytest
 
 from health import QUICK, Listener, check, health
+from kit.daemons import fixture_plain_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.ipvs import table
 from netconf import real, server, servers, stays, wait_for
 
@@ -10,11 +11,6 @@ pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
 SORRY = "10.0.9.1:8080"
 IN_USE = "virtual-servers/virtual-server/sorry-server/in-use"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(ipvs, daemon_factory):
-    return daemon_factory()
 
 
 @pytest.fixture(name="listeners")

@@ -2,28 +2,14 @@
 
 import pytest
 
-from netconf import NULL, RpcError, item, items
+from kit.datastores import copy, held, refused
+from netconf import NULL, item, items
 
 STARTUP = "<startup/>"
 
 
-def copy(session, target, source):
-    session.rpc(f"<copy-config><target>{target}</target><source>{source}</source></copy-config>")
-
-
 def config(content):
     return f"<config>{content}</config>"
-
-
-def refused(session, content):
-    with pytest.raises(RpcError) as caught:
-        session.rpc(content)
-    return caught.value
-
-
-def held(daemon):
-    with daemon.session() as session:
-        return session.get("null/item/held")
 
 
 def test_the_hello_says_so(session):

@@ -8,6 +8,7 @@ import pytest
 
 from director import director, directors
 from health import health, status
+from kit.daemons import configured
 from kit.ipvs import SERVICES, weights
 from kit.steering import judge, verdict
 from netconf import RpcError, item, items, real, server, servers, wait_for
@@ -22,10 +23,7 @@ WEB = server("web", real("10.0.0.1", 80, "<weight>3</weight>") + real("10.0.0.2"
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(ipvs, daemon_factory):
-    daemon = daemon_factory(null=True)
-    with daemon.session() as session:
-        session.set(servers(WEB))
-    return daemon
+    return configured(daemon_factory(null=True), servers(WEB))
 
 
 def reaches(ipvs, wanted, service="192.0.2.1:80"):

@@ -4,6 +4,7 @@ import time
 
 import pytest
 
+from kit.daemons import configured
 from kit.steering import OPERATIONS, act, judge, order_of, quorum_lost, sum_of, verdict
 from netconf import RpcError, real, server, servers, wait_for
 
@@ -14,10 +15,7 @@ WEB = server("web", real("10.0.0.1", 80) + real("10.0.0.2", 80), "192.0.2.1", 80
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(null="all")
-    with daemon.session() as session:
-        session.set(servers(WEB))
-    return daemon
+    return configured(daemon_factory(null="all"), servers(WEB))
 
 
 def test_a_verdict_holds_for_its_real_server(session):

@@ -12,8 +12,9 @@ import threading
 import pytest
 
 from cli import Terminal, in_terminal, noria
+from kit.storage import fixture_running  # noqa: F401 (a fixture)
 from netconf import RpcError, items, wait_for
-from shared_storage import StorageNode, file_system, group, logical, storage
+from shared_storage import file_system, group, logical, storage
 from volume import REMOVAL, resource, run, volumes
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("LVM")]
@@ -62,12 +63,6 @@ def remove_all(node):
     assert node.set(storage("", "remove")) == ""
     subprocess.run("umount /mnt/*", shell=True, check=False, capture_output=True)
     run("vgchange", "-an")
-
-
-@pytest.fixture(name="running", scope="module")
-def fixture_running(tmp_path_factory):
-    with StorageNode(tmp_path_factory.mktemp("node")).at_work() as node:
-        yield node
 
 
 @pytest.fixture(name="node")

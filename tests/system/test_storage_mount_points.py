@@ -6,19 +6,14 @@ import stat
 import pytest
 
 from cli import noria
+from kit.storage import fixture_running  # noqa: F401 (a fixture)
 from netconf import wait_for
-from shared_storage import StorageNode, file_system, group, logical, storage
+from shared_storage import file_system, group, logical, storage
 from volume import run
 
 pytestmark = pytest.mark.kernel
 
 KEEP = "<when-removed>keep-data</when-removed>"
-
-
-@pytest.fixture(name="running", scope="module")
-def fixture_running(tmp_path_factory):
-    with StorageNode(tmp_path_factory.mktemp("node")).at_work() as node:
-        yield node
 
 
 def remove_all(node):

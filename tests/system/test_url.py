@@ -4,6 +4,7 @@ import os
 
 import pytest
 
+from kit.datastores import copy, refused
 from netconf import AGENT, BASE, NULL, RpcError, item, items
 from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
@@ -25,16 +26,6 @@ def fixture_there(folder):
 
 def url(name):
     return f"<url>file:///{name}</url>"
-
-
-def copy(session, target, source):
-    session.rpc(f"<copy-config><target>{target}</target><source>{source}</source></copy-config>")
-
-
-def refused(session, content):
-    with pytest.raises(RpcError) as caught:
-        session.rpc(content)
-    return caught.value
 
 
 def write(path, content, declaration=""):

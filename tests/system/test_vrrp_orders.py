@@ -4,6 +4,7 @@ import threading
 
 import pytest
 
+from kit.daemons import configured
 from netconf import RpcError
 from vrrp import VRRP, action, instance, vrrp
 
@@ -13,12 +14,9 @@ pytestmark = pytest.mark.engine("keepalived")
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
     """Instances that are not enabled: orders on them are stored, and keepalived need not run."""
-    daemon = daemon_factory(null="all")
-    with daemon.session() as session:
-        session.set(vrrp("".join(
-            instance(f"i{i}", vrid=i + 1, address=f"10.9.0.{i + 1}",
-                     more="<enabled>false</enabled>") for i in range(4))))
-    return daemon
+    return configured(daemon_factory(null="all"), vrrp("".join(
+        instance(f"i{i}", vrid=i + 1, address=f"10.9.0.{i + 1}",
+                 more="<enabled>false</enabled>") for i in range(4))))
 
 
 def fail_over(session, reason):

@@ -6,16 +6,12 @@ import pytest
 
 from cli import noria
 from health import QUICK, Listener, check, checked, health
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
 from verdict import Verdict, wait_until_well
 
 OPERATIONS = "urn:noria:yang:noria-operations"
 POOL = "<check-sorry-servers>true</check-sorry-servers>"
-
-
-@pytest.fixture(name="daemon")
-def fixture_daemon(daemon_factory):
-    return daemon_factory(null="all")
 
 
 def sorry(listener):

@@ -2,15 +2,10 @@
 
 import pytest
 
+from kit.logins import fixture_users  # noqa: F401 (a fixture)
 from kit.wires import see_a_change_through_every_wire
-from users import Users
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
-
-
-@pytest.fixture(name="users")
-def fixture_users(daemon_factory, tmp_path):
-    return Users(daemon_factory, tmp_path)
 
 
 def test_a_change_is_seen_through_every_wire(users):

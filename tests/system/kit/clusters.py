@@ -3,7 +3,9 @@
 import contextlib
 import signal
 
-from cluster import CLUSTER, look
+import pytest
+
+from cluster import CLUSTER, Cluster, dummy, look
 from netconf import wait_for
 
 LIST = "alarms/alarm-list/alarm"
@@ -85,3 +87,10 @@ def stop_cluster(member):
     member.node.run("corosync-cfgtool", "-H", "--force")
     wait_for(lambda: look(member, "engine") == "none"
              and "corosync.pid" not in member.node.run("ls", "/run"), "corosync to end", pause=0.2)
+
+
+@pytest.fixture(name="cluster", scope="module")
+def fixture_lone_cluster(tmp_path_factory):
+    """One node, with a resource that Noria has not configured."""
+    with Cluster(tmp_path_factory.mktemp("cluster"), 1, dummy("theirs")) as cluster:
+        yield cluster

@@ -1,6 +1,10 @@
-"""Read and compare the contents of datastores."""
+"""Read, copy and compare datastores, and expect the refusal of a request."""
 
 import xml.etree.ElementTree as ElementTree
+
+import pytest
+
+from netconf import RpcError
 
 DEFAULTS = "urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults"
 NMDA = "urn:ietf:params:xml:ns:yang:ietf-netconf-nmda"
@@ -45,3 +49,26 @@ def active(session, kind):
                  for name in ("alarm-type-id", "is-cleared", "alarm-text")])
     return next((text for type_, cleared, text in rows
                  if type_.endswith(kind) and cleared == "false"), None)
+
+
+def refusal(session, config):
+    session.edit(config)
+    with pytest.raises(RpcError) as refused:
+        session.commit()
+    session.rpc("<discard-changes/>")
+    return refused.value
+
+
+def held(daemon):
+    with daemon.session() as session:
+        return session.get("null/item/held")
+
+
+def refused(session, content):
+    with pytest.raises(RpcError) as caught:
+        session.rpc(content)
+    return caught.value
+
+
+def copy(session, target, source):
+    session.rpc(f"<copy-config><target>{target}</target><source>{source}</source></copy-config>")

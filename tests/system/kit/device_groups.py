@@ -3,8 +3,12 @@
 import socket
 import subprocess
 
+import pytest
+
+from group import Network
 from group_sync import SYNC, in_sync, sync_status
 from netconf import wait_for
+from vrrp import Node
 
 FIRST, SECOND = ["192.0.2.1", "192.0.2.2"], ["198.51.100.1", "198.51.100.2"]
 
@@ -60,3 +64,24 @@ def no_alarm(member, kind):
 def on_node(member, *command):
     return subprocess.run([*member.node.prefix, *command], check=True, capture_output=True,
                           text=True, timeout=60).stdout
+
+
+@pytest.fixture(scope="module", name="pair")
+def fixture_shared_pair(tmp_path_factory):
+    """Two members in sync, for all tests of a file."""
+    with Network(tmp_path_factory.mktemp("pair")) as network:
+        members = network(2)
+        in_sync(*members)
+        yield members
+
+
+@pytest.fixture(scope="module", name="pair")
+def fixture_shared_vrrp_pair(tmp_path_factory):
+    """Two members in sync, for all tests of a file. Their keepalived ends with them."""
+    with Network(tmp_path_factory.mktemp("pair")) as network:
+        members = network(2)
+        in_sync(*members)
+        yield members
+        for member in members:
+            member.stop()
+            Node(member.number, member).kill_keepalived()

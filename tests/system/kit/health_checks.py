@@ -5,7 +5,10 @@ import re
 import socket
 import ssl
 
-from health import QUICK, Listener, check, checked, request_head
+import pytest
+
+from health import QUICK, Listener, check, checked, request_head, status
+from real_servers import make_certificates
 
 DAY = 86400
 WARNING = "server-certificate-expires"
@@ -53,3 +56,17 @@ def weights():
     table = pathlib.Path("/proc/net/ip_vs").read_text()
     return {socket.inet_ntoa(bytes.fromhex(address)): int(weight) for address, weight in
             re.findall(r"-> (\w{8}):0050\s+\S+\s+(\d+)", table)}
+
+
+@pytest.fixture(name="listener")
+def fixture_listener():
+    return Listener()
+
+
+def state_of(session, listener, name="web"):
+    return status(session, name)[f"{listener.address}:{listener.port}"]
+
+
+@pytest.fixture(name="site")
+def fixture_site(tmp_path):
+    return Site(make_certificates(tmp_path / "tls"))

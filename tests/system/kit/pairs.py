@@ -81,21 +81,28 @@ def instance(name, vrid, address):
 
 
 @contextlib.contextmanager
-def directors(folder, count=2, **options):
-    """The members, and a client at the switch."""
+def director_network(folder):
+    """A network for directors, with a client at the switch. All that they run ends with it."""
     with Network(folder) as network:
         network.member_class = Director
         network.switch.ip("address add 192.0.2.200/24 dev switch0")
-        members = network(count, **options)
         try:
-            if options.get("joined", True):
-                in_sync(*members)
-            yield members
+            yield network
         finally:
-            for member in members:
+            for member in network.members:
                 member.stop_service()
                 member.stop()
                 Node(member.number, member).kill_keepalived()
+
+
+@contextlib.contextmanager
+def directors(folder, count=2, **options):
+    """The members, and a client at the switch."""
+    with director_network(folder) as network:
+        members = network(count, **options)
+        if options.get("joined", True):
+            in_sync(*members)
+        yield members
 
 
 @pytest.fixture(name="pair")

@@ -3,6 +3,8 @@
 import socket
 import subprocess
 
+import pytest
+
 import agentx_master as agentx
 from daemon import AGENT, free_port
 from netconf import real, server, servers, wait_for
@@ -115,3 +117,19 @@ def behind(session, path):
                 "</agentx-socket><agentx-write-as>admin</agentx-write-as></snmp-agent>")
     assert master.registered.wait(30)
     return master
+
+
+@pytest.fixture(name="daemon")
+def fixture_snmp_daemon(daemon_factory):
+    daemon = daemon_factory(null="all")
+    wait_for_snmp(daemon)
+    return daemon
+
+
+def start_with_snmp(daemon_factory, more, null="all"):
+    """An agent that answers by SNMP, and has more in its first configuration."""
+    daemon = daemon_factory(start=False, null=null)
+    daemon.config.write_text(daemon.default_configuration() + more)
+    daemon.start()
+    wait_for_snmp(daemon)
+    return daemon

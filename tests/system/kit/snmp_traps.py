@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from daemon import AGENT, free_port, nacm
-from kit.snmp import wait_for_snmp
+from kit.snmp import start_with_snmp
 from netconf import wait_for
 
 TRAPS = ".1.3.6.1.4.1.32473.1.0"
@@ -53,11 +53,7 @@ class Receiver:
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(start=False, null="all")
-    daemon.config.write_text(daemon.default_configuration() + nacm())
-    daemon.start()
-    wait_for_snmp(daemon)
-    return daemon
+    return start_with_snmp(daemon_factory, nacm())
 
 
 @pytest.fixture(name="receivers")

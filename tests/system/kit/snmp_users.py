@@ -5,7 +5,7 @@ import re
 import pytest
 
 from daemon import AGENT, nacm
-from kit.snmp import AGENT_VERSION, patiently, run, wait_for_snmp
+from kit.snmp import AGENT_VERSION, patiently, run, start_with_snmp
 from netconf import real, server, servers
 
 WEB = servers(server("web", real("10.0.0.1", 80, "<weight>3</weight>"), "192.0.2.1", 80))
@@ -14,11 +14,7 @@ AUTH, PRIVACY = "correct horse", "battery staple"
 
 @pytest.fixture(name="daemon")
 def fixture_daemon(daemon_factory):
-    daemon = daemon_factory(start=False, null="all")
-    daemon.config.write_text(daemon.default_configuration() + nacm() + WEB)
-    daemon.start()
-    wait_for_snmp(daemon)
-    return daemon
+    return start_with_snmp(daemon_factory, nacm() + WEB)
 
 
 def keys(session, password, protocol="sha256", engine=None):

@@ -1,11 +1,14 @@
-"""Faults for agents that manage LVM or DRBD: a slow store, and disks without identity."""
+"""A node with LVM, and faults for it and for DRBD: a slow store, and disks without identity."""
 
 import contextlib
 import pathlib
 import threading
 
+import pytest
+
 from faults import steps_traced
 from netconf import wait_for
+from shared_storage import StorageNode
 from volume import run
 
 
@@ -40,3 +43,9 @@ def without_identity(tmp_path, *disks):
         yield
     finally:
         run("umount", *files)
+
+
+@pytest.fixture(name="running", scope="module")
+def fixture_running(tmp_path_factory):
+    with StorageNode(tmp_path_factory.mktemp("node")).at_work() as node:
+        yield node

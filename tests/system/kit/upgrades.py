@@ -10,10 +10,8 @@ import pytest
 
 from daemon import SOURCE, YANG_DIRS
 from debian_releases import Debian
-from group import Network
 from group_sync import edit
-from kit.pairs import ADDRESS, Director
-from vrrp import Node
+from kit.pairs import ADDRESS, director_network
 
 THIS_TREE, LAST = None, "last"
 V0_6_0 = "daa3727b"  # too old for a group with this tree, but a single node may come from it
@@ -43,23 +41,15 @@ def install(member, release, debian):
 @pytest.fixture(name="pair")
 def fixture_pair(release, before, tmp_path):
     """A group of two members that run a release on the Debian `before`."""
-    with Network(tmp_path) as network:
-        network.member_class = Director
-        network.switch.ip("address add 192.0.2.200/24 dev switch0")
+    with director_network(tmp_path) as network:
         alpha, bravo = pair = network.add(), network.add()
-        try:
-            for member in pair:
-                install(member, release, before)
-                member.start().start_service()
-            bravo.join(alpha)
-            alpha.commit(*WEB)
-            assert "<ok/>" in edit(alpha, TARGET)
-            yield pair
-        finally:
-            for member in pair:
-                member.stop_service()
-                member.stop()
-                Node(member.number, member).kill_keepalived()
+        for member in pair:
+            install(member, release, before)
+            member.start().start_service()
+        bravo.join(alpha)
+        alpha.commit(*WEB)
+        assert "<ok/>" in edit(alpha, TARGET)
+        yield pair
 
 
 def history(member):
