@@ -73,3 +73,9 @@ def test_the_map_of_the_system_tests_has_each_file():
     words = re.findall(r"`(\w+)`", (folder / "README.md").read_text().partition("## Markers")[0])
     assert [file.name for file in folder.glob("test_*.py")
             if not re.match(rf"test_({'|'.join(words)})[_.]", file.name)] == []
+
+
+def test_the_example_of_a_system_test_is_the_one_that_runs():
+    folder = SOURCE / "tests" / "system"
+    shown = re.findall(r"```python\n(.*?)```", (folder / "README.md").read_text(), re.S)
+    assert shown == [(folder / "test_kit_example.py").read_text()]
