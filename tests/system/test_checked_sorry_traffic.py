@@ -231,7 +231,7 @@ def test_checked_sorry_servers_still_fail_open(webs, daemon):
         configure(daemon, HTTP.replace("^web", "^wrong") + settings, pool=pool)
         wait_for(lambda: read_verdict(daemon).kinds().count("sorry-server-down") == 2,
                  "all checks to fail")
-        assert read_verdict(daemon).find("quorum-lost")
+        wait_for(lambda: read_verdict(daemon).find("quorum-lost"), "the lost quorum")
         expect_answers(traffic, FIRST, SECOND)
     assert set(traffic.replies) == {"web1", "web2"}
 

@@ -63,13 +63,15 @@ def test_what_is_wrong_in_the_cluster_is_an_alarm(cluster, agent):
     configure(agent, WRONG)
     wait_for(lambda: look(agent, "resource", "stuck", "state") == "started", "the resource")
     node.run("rm", "/run/stuck")
+    # A new node makes pacemaker 3 rewrite the resources' history, so let the failure arrive first.
+    wait_for(lambda: 'blocked="true"' in node.run("crm_mon", "--output-as=xml"), "the failure")
     node.run("cibadmin", "-C", "-o", "nodes", "-X", '<node id="9" uname="node-9"/>')
     expected = {("fencing-unavailable", ""), ("nodes-differ", "node-9"),
                 ("resource-unmanaged", "idle"), ("resource-stopped", "lost"),
                 ("resource-blocked", "stuck"), ("key-exposed", "")}
     with contextlib.suppress(AssertionError):  # The next line names what is missing.
         wait_for(lambda: expected <= alarms(agent), "the alarms")
-    assert expected <= alarms(agent)
+    assert expected <= alarms(agent), node.run("crm_mon", "--one-shot", "--inactive")
     order(agent, "maintenance", node="node-1", content="<wait>0</wait>")
     wait_for(lambda: ("node-inactive", "node-1") in alarms(agent), "the alarm of the node")
     order(agent, "online", node="node-1", content="<wait>0</wait>")

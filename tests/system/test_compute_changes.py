@@ -291,7 +291,8 @@ def test_what_scontrol_has_set_outlasts_commits(site):
     site.scontrol("update partitionname=batch " + " ".join(SET_BY_HAND))
     site.scontrol("update nodename=n2 " + " ".join(NODE_BY_HAND))
     wait_for(lambda: "n2 has Weight=7" in site.do("call preview-pool"), "the whole list")
-    alarm = site.alarm("drift")
+    alarm = wait_for(lambda: "batch has AllowGroups" in (text := site.alarm("drift")) and text,
+                     "the alarm")
     assert "batch has AllowGroups=root; " in alarm and "batch has MaxTime=01:00:00; " in alarm
     listed = site.do(re.search('"noria (.*?)"', alarm)[1])
     assert [one for one in SET_BY_HAND if one not in listed] == []
@@ -452,8 +453,9 @@ def test_nodes_that_take_no_jobs_do_not_serve(site):
     site.scontrol("create reservation reservationname=work starttime=now duration=60 users=root "
                   "flags=maint,ignore_jobs nodes=n1")
     wait_for(lambda: serving(site.agent) == ["false"] * 2, "the nodes to take no jobs")
-    status = site.noria("status")
-    assert status.status == 1 and "No node of the pool takes jobs" in status.out
+    status = wait_for(lambda: "No node of the pool takes jobs" in (done := site.noria("status")).out
+                      and done, "the status to follow")
+    assert status.status == 1
     site.scontrol("delete reservationname=work")
     order(site.agent, "node", "n2", "resume")
     wait_for(lambda: site.noria("status").status == 0, "all to be well")

@@ -78,7 +78,8 @@ def test_the_verdict_names_a_drain_by_slurm(pool, agent):
     commit(agent, pool.configuration(partitions=ALONE))
     pool.job("-p", "alone", "--no-requeue")
     fault = wait_for_fault(agent, "compute-node-drained")
-    assert fault.is_alarm and "Prolog error" in fault.text
+    assert "Prolog error" in fault.text
+    wait_for(lambda: wait_for_fault(agent, "compute-node-drained").is_alarm, "its alarm")
     assert wait_for_fault(agent, "compute-no-node").resource.endswith("partition[name='alone']")
     order(agent, "node", "n1", "drain", "<reason>in repair</reason>")
     wait_until_well(agent, "compute-drain")

@@ -140,11 +140,11 @@ def test_a_namespace_may_come_go_and_come_again(session, ipvs, netns):
     wait_for(lambda: session.get(of("a", "oper-status")) == ["up"], "the director to come up")
     wait_for(lambda: len(lines("blue")) == 2, "its real servers")
     assert session.get(of("a", "reason")) == []
-    assert session.get(alarm + "is-cleared") == ["true"]
+    wait_for(lambda: session.get(alarm + "is-cleared") == ["true"], "the alarm to be cleared")
 
     netns("blue", False)
     wait_for(lambda: session.get(of("a", "oper-status")) == ["down"], "it to go down")
-    assert session.get(alarm + "is-cleared") == ["false"]
+    wait_for(lambda: session.get(alarm + "is-cleared") == ["false"], "the alarm to return")
     assert session.get(of("main", "oper-status")) == ["up"]
     # What is configured meanwhile is made when it comes.
     session.set(servers(web("three", "a", "192.0.2.3") + web("two", "main", "192.0.2.9")))

@@ -63,6 +63,7 @@ def test_drift_is_repaired_and_told(compared, ipvs):
     wait_for(lambda: table(ipvs) == RIGHT, "the repair")
     wait_for(lambda: count(session, "repairs") == 4, "four repairs to be counted")
     assert (count(session, "drifts"), count(session, "differences")) == (4, 0)
+    wait_for(lambda: any(cleared for _, cleared, _ in alarms(session)), "the alarm to come and go")
     (kind, cleared, text), = alarms(session)
     assert (kind, cleared) == ("drift", True)
     for difference in ("real server 10.0.0.1:80 of tcp 192.0.2.1:80; weight 7 is held, 1 is wanted",
@@ -98,7 +99,8 @@ def test_drift_of_settings(compared, ipvs):
         parameter.write_text("0")
         wait_for(lambda: parameter.read_text().strip() == "1", "the parameter to be repaired")
         wait_for(lambda: "700" in ipvs("-l", "--timeout"), "the time-out to be repaired")
-        texts = [text for kind, _, text in alarms(session) if kind == "drift"]
+        texts = wait_for(lambda: [text for kind, _, text in alarms(session) if kind == "drift"],
+                         "the alarm")
         assert "expire-nodest-conn" in texts[0] and "the time-out tcp is 5 s" in texts[0]
         session.set(directors(director("main", content="<reconciliation><mode>report</mode>"
                                        "</reconciliation>")))

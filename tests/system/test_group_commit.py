@@ -190,7 +190,7 @@ def test_a_member_of_the_group_that_hangs_is_passed_over_and_catches_up(trio):
         assert "<ok/>" in edit(alpha, item("while-hanging"))
         assert sync_status(alpha).findtext("not-committed-on") == "charlie"
         wait_for(lambda: alpha.states()["charlie"] == "held", "charlie to be held")
-        assert "does not answer" in alpha.noria("alarms").out
+        wait_for(lambda: "does not answer" in alpha.noria("alarms").out, "the alarm")
     wait_for(lambda: "while-hanging" in items(charlie), "the catch-up")
     in_sync(*trio)
 

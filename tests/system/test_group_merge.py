@@ -119,7 +119,7 @@ def test_a_member_of_the_group_that_cannot_follow_is_held(pair):
     assert "On bravo:" in commit(alpha, item("hard") + row)
     assert "not on bravo" in alpha.do("commit", "--without", "bravo")
     wait_for(lambda: alpha.states()["bravo"] == "held", "bravo to be held")
-    assert "group-member-held" in alpha.noria("alarms").out
+    wait_for(lambda: "group-member-held" in alpha.noria("alarms").out, "the alarm")
     assert "cannot catch up" in edit(bravo, item("refused"))
     alpha.do("delete", "null", "item", "hard")
     alpha.do("commit")

@@ -85,5 +85,5 @@ def test_a_check_with_private_files_runs_in_the_sandbox(daemon, session, site):
     (tls / "server.key").rename(tls / "locked.key")
     wait_for(lambda: "locked.key: the private key is another" in wait_state(session, site, "up")[
         "checks"]["it"].get("last-error", ""), "the fault of the key")
-    assert Verdict(session).find("check-degraded")
+    wait_for(lambda: Verdict(session).find("check-degraded"), "the alarm")
     assert len(wait_state(session, site, "up")["changes"]) == 1

@@ -252,7 +252,7 @@ def test_nntp_with_starttls(session, context):
 def wait_unable(session, words):
     wait_for(lambda: any(words in one["checks"]["it"].get("last-error", "")
                          for key, one in status(session).items() if key), words)
-    assert Verdict(session).find("check-degraded")
+    wait_for(lambda: Verdict(session).find("check-degraded"), "the alarm")
 
 
 def test_certificates_of_news_servers(session, context, certificates, tmp_path):

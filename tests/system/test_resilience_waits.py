@@ -235,7 +235,7 @@ def test_resilience_checks_go_on_while_noria_root_is_stopped(daemon_factory):
         with stopped(*children(daemon.process.pid, "noria-root")):
             assert_steers(session)
             wait_stall(session, "noria-root does not answer")
-            assert Verdict(session).find("check-degraded")
+            wait_for(lambda: Verdict(session).find("check-degraded"), "the alarm of the check")
             assert result_of(session, 0)[0] == "up", "the server is not to blame"
         wait_for(lambda: not stalls(session), "the end of the alarm")
 

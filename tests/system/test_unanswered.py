@@ -101,6 +101,9 @@ def test_traffic_that_a_route_of_the_director_loses_differs_from_a_flood(session
     with contextlib.ExitStack() as routes:
         ip("link add astray up arp off type veth peer name nowhere\nlink set nowhere up")
         routes.callback(ip, "link delete astray")
+        # The flood's replies must reach the director, or it rightly misses them.
+        ip(f"route replace {V4.other} via {V4.director}", "server")
+        routes.callback(ip, f"route replace {V4.other} dev back", "server")
         ip(f"route add {V4.other} dev astray")
         stays(is_well_with_a_flood, "no alarm", 6, pause=0.2)
         ip(f"route add {V4.client} dev astray")

@@ -50,10 +50,12 @@ def test_a_new_resource_that_was_made_primary_is_taken_down(host, end):
     content = try_resource(host, more=service("db"))
     assert host.pid_of("db")
     end(host)
-    eventually(lambda: host.drbd() == {}, "the resource to be down", 0 if end is cancel else 30)
-    assert host.configuration() == "" and not host.mounts()
+    seconds = 0 if end is cancel else 30
+    eventually(lambda: host.drbd() == {}, "the resource to be down", seconds)
+    eventually(lambda: host.configuration() == "", "the earlier configuration", seconds)
+    assert not host.mounts()
     assert host.calls() == ["db start mounted", "db stop mounted"]
-    assert host.active() == {}
+    eventually(lambda: host.active() == {}, "the alarms to end", seconds)
     assert has_kept_its_data(host, content)
 
 

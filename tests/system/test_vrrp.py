@@ -282,8 +282,8 @@ def test_an_interface_that_is_missing_is_waited_for(nodes):
     node.set(instance(interface="eth7"))
     wait_for(lambda: node.state() == "fault", "the fault")
     with node.daemon.session() as session:
-        assert any("'web'" in resource
-                   for resource in session.get("alarms/alarm-list/alarm/resource"))
+        wait_for(lambda: any("'web'" in resource for resource in
+                             session.get("alarms/alarm-list/alarm/resource")), "the alarm")
     run("ip", "-n", node.name, "link", "add", "eth7", "type", "veth", "peer", "name", "peer7")
     run("ip", "-n", node.name, "link", "set", "peer7", "up")
     run("ip", "-n", node.name, "link", "set", "eth7", "up")

@@ -60,7 +60,7 @@ def test_a_dead_keepalived_raises_the_alarm_and_is_restarted(nodes, tmp_path):
     os.kill(node.keepalived(), signal.SIGKILL)
     with node.daemon.session() as session:
         wait_for(lambda: "backend-down" in str(session.get(ALARMS)), "the alarm")
-        assert Verdict(session).find("vrrp-not-running")
+        wait_for(lambda: Verdict(session).find("vrrp-not-running"), "the condition")
     wait_for(lambda: not node.holds(OWN), "the VRRP process to clean up")
     program.symlink_to(shutil.which("keepalived"))
     wait_until_placed(node)

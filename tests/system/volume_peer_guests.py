@@ -117,8 +117,12 @@ def are_well(*nodes):
 def healthy_pair(alpha, bravo):
     """A start, commits, orders and a hand-over raise no alarm."""
     serve_an_address(alpha, bravo)
-    for node in (alpha, bravo):
-        assert node.set(change("<connection-alarm-delay>60</connection-alarm-delay>")) == ""
+    # With the usual interval, a guest that gets no processor for 2 s causes two masters.
+    patient = vrrp.vrrp("<instance><name>web</name><advertise-interval>200</advertise-interval>"
+                        "</instance>")
+    for node in (bravo, alpha):
+        assert node.set(change("<connection-alarm-delay>60</connection-alarm-delay>")
+                        + patient) == ""
     are_well(alpha, bravo)
     before = [node.alarm_history() for node in (alpha, bravo)]
     for node in (alpha, bravo):

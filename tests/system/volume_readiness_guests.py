@@ -303,7 +303,7 @@ def planned_work_raises_no_alarm(client, alpha, bravo):
     assert volume_alarms(alpha, bravo) == before
     alpha.power_off()
     until(lambda: "away" in bravo.group(), "alpha to be away")
-    assert "maintenance" in bravo.condition("volume-peer-order")
+    until(lambda: "maintenance" in bravo.condition("volume-peer-order"), "DRBD to miss alpha")
     assert not bravo.condition("volume-not-connected")
 
 
