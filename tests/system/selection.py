@@ -37,6 +37,8 @@ def pytest_addoption(parser):
     parser.addoption("--word", default="", help="run the tests whose name holds this word")
     parser.addoption("--engines", action="store_true",
                      help="run the tests that CI runs on Debian 13 alone")
+    parser.addoption("--without-engines", action="store_true",
+                     help="leave out the tests that CI runs on Debian 13, or on both Debians")
     parser.addoption("--alone", action="store_true",
                      help="run the tests that share fixtures, and give each test new ones")
     plan = parser.getgroup("plan")
@@ -84,6 +86,8 @@ def shared_fixtures(item):
 
 
 def is_meant(item, option):
+    if option.without_engines and (engine_of(item) or has(item, "both_debians")):
+        return False
     return (option.word in item.nodeid and (not option.alone or shared_fixtures(item))
             and (not option.engines or can_move(item)))
 

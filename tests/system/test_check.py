@@ -284,6 +284,8 @@ def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp
         "release-host": ["test_snmp_x.py::test_a", "test_vrrp_x.py::test_b"]}
     assert (tmp_path / "plan.both-debians").exists()
     pytest_in(tmp_path, "--collect-only", "--plan=rest", "--engines")
+    pytest_in(tmp_path, "--collect-only", "--plan=other", "--without-engines")
+    assert (tmp_path / "other/release-host/batches").read_text() == "test_snmp_x.py::test_a\n"
     assert (tmp_path / "rest/release-host/batches").read_text() == "test_vrrp_x.py::test_a\n"
 
 
