@@ -12,20 +12,22 @@
 #define SERVERS "virtual-servers/virtual-server[name]"
 #define HEALTH "health/status/"
 #define OFFER "[{announce/oper-status=offered}, offered|{announce/oper-status?}, not offered]"
+#define DOWN "{" HEALTH "state=down}"
+
+/* Who gets the clients of a virtual server in place of its real servers. */
 #define SERVED_BY                                                                                  \
-    "[{" HEALTH "served-by=backup-pool}, backup pool serves|{" HEALTH                              \
-    "served-by=sorry-page}, sorry page]"
+    "[{health/status/served-by=backup-pool}, backup pool serves|"                                  \
+    "{health/status/served-by=sorry-page}, sorry page]"
 
 /* The order in force on a real or sorry server. */
 #define ORDER                                                                                      \
-    "{order/kind!=leave}{order/kind?}[{order/drained=true}drained|{order/kind}][ "                 \
-    "{order/weight}][ by {order/owner}][ {order/since:age} ago][: {order/reason}]"
+    "{order/kind!=leave}{order/kind?}[{order/drained=true}drained|{order/kind}]"                   \
+    "[ {order/weight}][ by {order/owner}][ {order/since:age} ago][: {order/reason}]"
 
 /* Where a real server's place in the kernel's table does not follow from its check's result. */
 #define PLACE                                                                                      \
-    "[{" HEALTH "exception=kept}kept, |{" HEALTH "state=down}{oper-status=active}gets clients, |"  \
-    "{" HEALTH                                                                                     \
-    "state=down}|{oper-status=drained}no new clients, |{oper-status=withdrawn}no clients, ]"
+    "[{health/status/exception=kept}kept, |" DOWN "[{oper-status=active}gets clients, ]|"          \
+    "{oper-status=drained}no new clients, |{oper-status=withdrawn}no clients, ]"
 
 static void write_up(FILE *out, const struct view_row *row)
 {
@@ -113,11 +115,11 @@ const char *view_find_check_error(const struct lyd_node *server)
 char *view_describe_sorry(const struct lyd_node *sorry)
 {
     const struct view_row row = {.table = &view_real_servers, .object = sorry};
-    return view_text(&row,
-                     "[{" HEALTH "state!=unchecked} is {" HEALTH "state}[ ({" HEALTH
-                     "since:age})][{in-use=true}, and]]"
-                     "[{in-use=true}[{" HEALTH "state=down} gets the clients| serves in their "
-                                               "place]][: {#WHY}][; {#ORDER}][; tags {#TAGS}]");
+    return view_text(&row, "[{health/status/state!=unchecked} is {health/status/state}"
+                           "[ ({#SINCE})][{in-use=true}, and]|"
+                           "{order/kind?} is unchecked[{in-use=true}, and]]"
+                           "[{in-use=true}[" DOWN " gets the clients| serves in their place]]"
+                           "[: {#WHY}][; {#ORDER}][; tags {#TAGS}]");
 }
 
 static void write_why(FILE *out, const struct view_row *row)
@@ -149,7 +151,7 @@ const struct view_table view_real_servers = {
              "{oper-status!=active}{oper-status!=drained}{oper-status!=withdrawn}{oper-status}|"
              "{" HEALTH "state=up}up|unchecked",
     .off = "{oper-status=disabled}|{enabled=false}",
-    .failed = "{" HEALTH "state=down}{" HEALTH "exception!=other-role}|{oper-status=absent}",
+    .failed = DOWN "{" HEALTH "exception!=other-role}|{oper-status=absent}",
     .wording = WORD_BESIDE_ORDER,
     .columns = real_columns,
 };

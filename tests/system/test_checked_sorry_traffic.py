@@ -184,7 +184,7 @@ def test_checked_sorry_servers_all_serve_if_none_is_up(webs, daemon):
     reaches(SECOND)
     webs[1].end()
     reaches(FIRST, SECOND)
-    assert "is down, and gets the clients" in noria(daemon, "servers", "web").out
+    assert re.search(r"is down \(.*\), and gets the clients", noria(daemon, "servers", "web").out)
     webs[0].start()
     reaches(FIRST)
     configure(daemon, HTTP)
@@ -250,7 +250,8 @@ def test_checked_sorry_server_follows_the_drain_of_its_host(webs, daemon):
         webs[0].end()
         expect_answers(traffic, SECOND)
     assert set(traffic.replies[start:]) <= {"web1", "web2"}
-    assert f"Sorry server {FIRST}:80 is drained" in noria(daemon, "servers", "web").out
+    assert re.search(rf"Sorry server {FIRST}:80 is (up|down) .*; drained by root",
+                     noria(daemon, "servers", "web").out)
     daemon.stop()
     daemon.start()
     webs[1].end()

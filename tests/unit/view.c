@@ -195,6 +195,25 @@ static void an_alarm_gives_the_word_unless_the_state_says_the_same(void **state)
                 &view_real_servers, "{*}", "warning real server slow");
 }
 
+static void a_sorry_server_has_its_check_its_use_and_its_order_apart(void **state)
+{
+    static const char *const cases[][2] = {
+        {"", ""},
+        {"<in-use>true</in-use>", " serves in their place"},
+        {CHECK("up", "") "<tag>spare</tag>", " is up; tags spare"},
+        {CHECK("down", REFUSED) "<in-use>true</in-use>", " is down, and gets the clients: refused"},
+        {CHECK("down", REFUSED) ORDER("drain", ""), " is down: refused; drain by olga: test"},
+        {ORDER("drain", "<drained>true</drained>"), " is unchecked; drained by olga: test"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct given made = given(cases[i][0]);
+        char *text = view_describe_sorry(made.tree);
+        assert_string_equal(text, cases[i][1]);
+        free(text);
+        forget(&made);
+    }
+}
+
 static void each_faulty_server_is_named_once_and_the_worst_first(void **state)
 {
     char *names[4];
@@ -391,6 +410,7 @@ int main(void)
         cmocka_unit_test(a_row_is_drawn_by_the_verdict),
         cmocka_unit_test(a_real_server_has_its_check_and_its_order_apart),
         cmocka_unit_test(an_alarm_gives_the_word_unless_the_state_says_the_same),
+        cmocka_unit_test(a_sorry_server_has_its_check_its_use_and_its_order_apart),
         cmocka_unit_test(each_faulty_server_is_named_once_and_the_worst_first),
         cmocka_unit_test(a_value_fills_only_the_columns_of_its_interval),
         cmocka_unit_test(only_invisible_controls_mislead),
