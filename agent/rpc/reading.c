@@ -249,10 +249,16 @@ static enum outcome add_piece(struct output *output, const struct piece *piece)
     if (gathers(output->filter))
         return gather_piece(output, piece);
     if (selection == SELECT_PART)
-        selection = piece->tree ? filter_take(output->filter, piece->node, set, &part)
+        selection = piece->tree ? filter_prune(output->filter, piece->node, set)
                                 : filter_select(output->filter, piece->node, set, &part);
     if (selection == SELECT_NOTHING)
         return DONE;
+    if (selection == SELECT_PART && piece->tree) {
+        part = piece->node;
+        if (part == *piece->tree)
+            *piece->tree = NULL;
+        lyd_unlink_tree(part);
+    }
     bool as_stored = piece->entry && !piece->tree && is_explicit(output->view);
     if (selection != SELECT_ALL || !as_stored)
         return put_out(output, piece, selection, part);

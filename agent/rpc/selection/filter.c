@@ -49,7 +49,8 @@ static bool is_of_operation(const char *space)
 static bool same_name(const struct lyd_node_opaq *element, const struct lysc_node *schema)
 {
     const char *space = element->name.module_ns;
-    return !element->attr && !strcmp(element->name.name, schema->name) &&
+    return !element->attr && *element->name.name == *schema->name &&
+           !strcmp(element->name.name, schema->name) &&
            (!space || !*space || !strcmp(space, schema->module->ns) || is_of_operation(space));
 }
 
@@ -239,57 +240,56 @@ static struct filter_set matching(const struct filter *filter, const struct filt
     return found;
 }
 
-static enum selection select_matched(const struct filter *filter, const struct filter_set *set,
-                                     const struct lyd_node *node, bool moves,
-                                     struct lyd_node **part);
-
-/* Put what is asked for of a child into the copy of its parent. Returns whether there is any. */
-static bool copy_child(const struct filter *filter, const struct filter_set *set,
-                       struct lyd_node *child, bool moves, struct lyd_node *copy)
+/* Copy what a set's elements ask for of a node. The set is consumed. */
+static enum selection copy_matched(const struct filter *filter, struct filter_set set,
+                                   const struct lyd_node *node, struct lyd_node **part)
 {
-    CLEANUP(filter_set_free) struct filter_set found = matching(filter, set, child);
-    struct lyd_node *part = NULL, *all = NULL;
-    enum selection selection = select_matched(filter, &found, child, moves, &part);
-    /* The keys are there already. */
-    bool is_key = child->schema && lysc_is_key(child->schema);
-    if (selection == SELECT_PART) {
-        lyd_insert_child(copy, part);
-    } else if (selection == SELECT_ALL && !is_key && moves) {
-        all = child;
-        lyd_unlink_tree(child);
-        lyd_insert_child(copy, child);
-    } else if (selection == SELECT_ALL && !is_key) {
-        lyd_dup_single(child, (struct lyd_node_inner *)copy, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS,
-                       &all);
-    }
-    if (all)
-        filter_name(all);
-    return selection != SELECT_NOTHING;
-}
-
-/*
- * What of a node is asked for by elements that match it.
- * @param moves Move the selected subtrees into the part, instead of copying them.
- */
-static enum selection select_matched(const struct filter *filter, const struct filter_set *set,
-                                     const struct lyd_node *node, bool moves,
-                                     struct lyd_node **part)
-{
-    if (!set->count)
-        return SELECT_NOTHING;
     CLEANUP(filter_set_free) struct filter_set below = {0};
     bool any = false;
-    const enum selection selection = descend(filter, set, node, &below);
+    const enum selection selection = descend(filter, &set, node, &below);
+    filter_set_free(&set);
     if (selection != SELECT_PART)
         return selection;
     if (lyd_dup_single(node, NULL, LYD_DUP_WITH_FLAGS, part))
         return SELECT_NOTHING;
-    for (struct lyd_node *next, *child = lyd_child(node); child; child = next) {
-        next = child->next;
-        any |= copy_child(filter, &below, child, moves, *part);
+    for (const struct lyd_node *child = lyd_child(node); child; child = child->next) {
+        struct lyd_node *copy = NULL;
+        const enum selection asked =
+            copy_matched(filter, matching(filter, &below, child), child, &copy);
+        /* The keys are there already. */
+        if (asked == SELECT_ALL && !lysc_is_key(child->schema) &&
+            !lyd_dup_single(child, NULL, LYD_DUP_RECURSIVE | LYD_DUP_WITH_FLAGS, &copy))
+            filter_name(copy);
+        if (copy)
+            lyd_insert_child(*part, copy);
+        any |= asked != SELECT_NOTHING;
     }
     if (!any)
         lyd_free_tree(TAKE(*part));
+    return any ? SELECT_PART : SELECT_NOTHING;
+}
+
+/* Free the descendants of a node that a set's elements do not ask for. The set is consumed. */
+static enum selection keep_matched(const struct filter *filter, struct filter_set set,
+                                   struct lyd_node *node)
+{
+    CLEANUP(filter_set_free) struct filter_set below = {0};
+    bool any = false;
+    const enum selection selection = descend(filter, &set, node, &below);
+    filter_set_free(&set);
+    if (selection != SELECT_PART)
+        return selection;
+    for (struct lyd_node *next, *child = lyd_child(node); child; child = next) {
+        const enum selection asked = keep_matched(filter, matching(filter, &below, child), child);
+        next = child->next;
+        any |= asked != SELECT_NOTHING;
+        if (lysc_is_key(child->schema))
+            continue;
+        if (asked == SELECT_NOTHING)
+            lyd_free_tree(child);
+        else if (asked == SELECT_ALL)
+            filter_name(child);
+    }
     return any ? SELECT_PART : SELECT_NOTHING;
 }
 
@@ -315,17 +315,15 @@ enum selection filter_top(const struct filter *filter, const struct lyd_node *co
 enum selection filter_select(const struct filter *filter, const struct lyd_node *node,
                              const struct filter_set *set, struct lyd_node **part)
 {
-    CLEANUP(filter_set_free) struct filter_set found = {0};
-    found = set ? matching(filter, set, node) : top_elements(filter, node->schema);
-    return select_matched(filter, &found, node, false, part);
+    return copy_matched(
+        filter, set ? matching(filter, set, node) : top_elements(filter, node->schema), node, part);
 }
 
-enum selection filter_take(const struct filter *filter, struct lyd_node *node,
-                           const struct filter_set *set, struct lyd_node **part)
+enum selection filter_prune(const struct filter *filter, struct lyd_node *node,
+                            const struct filter_set *set)
 {
-    CLEANUP(filter_set_free) struct filter_set found = {0};
-    found = set ? matching(filter, set, node) : top_elements(filter, node->schema);
-    return select_matched(filter, &found, node, true, part);
+    return keep_matched(
+        filter, set ? matching(filter, set, node) : top_elements(filter, node->schema), node);
 }
 
 /* Which entries can matter. */

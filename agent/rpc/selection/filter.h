@@ -137,10 +137,12 @@ enum selection filter_top(const struct filter *filter, const struct lyd_node *co
 enum selection filter_select(const struct filter *filter, const struct lyd_node *node,
                              const struct filter_set *set, struct lyd_node **part);
 
-/** Like filter_select(), but cheaper: for SELECT_PART, `node` loses the subtrees that `part` gets.
+/**
+ * Like filter_select(), but cheaper: for SELECT_PART, `node` itself becomes the selected part. It
+ * may also lose descendants for SELECT_NOTHING.
  */
-enum selection filter_take(const struct filter *filter, struct lyd_node *node,
-                           const struct filter_set *set, struct lyd_node **part);
+enum selection filter_prune(const struct filter *filter, struct lyd_node *node,
+                            const struct filter_set *set);
 
 /** Free what a set owns. */
 void filter_set_free(struct filter_set *set);
