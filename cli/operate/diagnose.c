@@ -406,22 +406,45 @@ static void check_way_back(struct diagnosis *diagnosis, const struct lyd_node *r
 
 /* The command. */
 
+#define FILTER_VRRP_BEGIN "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\">"
+#define FILTER_ROLE "<state/><master-address/>"
+
+/* Add the role of the VRRP instance that owns a service's address, unless it has been read. */
+static void read_role(const struct diagnosis *diagnosis, const struct lyd_node *service)
+{
+    struct lyd_node *instance =
+        (struct lyd_node *)gateway_find_owner(diagnosis->vrrp, data_text(service, "address"));
+    if (!instance || data_find(instance, "state"))
+        return;
+    AUTO_TREE struct lyd_node *data = NULL;
+    AUTO_FREE char *filter =
+        xformat(FILTER_VRRP_BEGIN "<instance><name>%s</name>" FILTER_ROLE "</instance></vrrp>",
+                data_text(instance, "name"));
+    session_get(diagnosis->session, filter, &data, NULL);
+    for (struct lyd_node *leaf; (leaf = data_find(data, "instance/state")) ||
+                                (leaf = data_find(data, "instance/master-address"));)
+        if (lyd_insert_child(instance, leaf))
+            out_of_memory();
+}
+
 /*
- * Read the virtual server's director and the VRRP instances into the diagnosis.
+ * Read the virtual server's director and the VRRP instances into the diagnosis. Only the owners of
+ * its addresses get their role. With bind-address all do, since any may be the gateway.
  * @return The tree that holds them, which the caller frees with lyd_free_all().
  */
 static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
 {
-    static const char filter[] =
+    AUTO_FREE char *filter = xformat(
         "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/><network-namespace/>"
-        "<parameters/><effective-parameters/><sync-daemon/></director></directors>"
-        "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><multicast-group/>"
-        "<multicast-group-ipv6/><instance><name/><enabled/><interface/><address-family/>"
-        "<preempt/>"
-        "<state/><master-address/><virtual-address><address/><interface/></virtual-address>"
+        "<parameters/><effective-parameters/><sync-daemon/></director></"
+        "directors>" FILTER_VRRP_BEGIN
+        "<multicast-group/><multicast-group-ipv6/><instance><name/><enabled/>"
+        "<interface/><address-family/><preempt/>%s"
+        "<virtual-address><address/><interface/></virtual-address>"
         "<excluded-address><address/><interface/></excluded-address>"
         "<unicast-peer/><multicast-destination/><virtual-mac/><authentication><type/>"
-        "</authentication></instance></vrrp>";
+        "</authentication></instance></vrrp>",
+        data_find(diagnosis->server, "bind-address") ? FILTER_ROLE : "");
     const char *name = director_of(diagnosis->server);
     struct lyd_node *data = NULL;
     session_get(diagnosis->session, filter, &data, NULL);
@@ -430,6 +453,9 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
             diagnosis->director = entry;
     if (!strcmp(name, "main")) /* VRRP runs only in the agent's own network namespace. */
         diagnosis->vrrp = data_sibling(data, "vrrp");
+    read_role(diagnosis, diagnosis->server);
+    DATA_FOR(diagnosis->server, "member", member)
+        read_role(diagnosis, member);
     return data;
 }
 
