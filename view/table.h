@@ -155,6 +155,8 @@ struct view_section {
      */
     const char *areas[2];
     const char *filter; /**< A subtree filter that selects the data for the tables. */
+    /** A narrower filter for the text of 'noria status', or NULL. */
+    const char *brief_filter;
     /** An array that ends with a table whose field `objects` is NULL. */
     const struct view_table *tables;
     const char *id, *title; /**< The section's ID and title on the status page. */

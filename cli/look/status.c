@@ -110,8 +110,10 @@ static bool read_state(struct session *session, struct node_state *state)
     CLEANUP(text_free) struct text filter = {0}; /* Everything except the virtual servers. */
     text_printf(&filter, "%s%s%s%s%s", filter_agent, filter_editors, filter_node_status,
                 filter_alarms, GROUP_FILTER);
-    for (const struct view_section *const *section = view_registry; *section; section++)
-        text_add_string(&filter, (*section)->filter);
+    for (const struct view_section *const *section = view_registry; *section; section++) {
+        const char *brief = terminal.json ? NULL : (*section)->brief_filter;
+        text_add_string(&filter, brief ? brief : (*section)->filter);
+    }
     if (!look_read(session, filter.data, &state->data))
         return false;
     state->agent = data_sibling(state->data, "agent");

@@ -42,6 +42,11 @@ static const struct event_sentence sentences[] = {
     {0},
 };
 
+#define FILTER(ADDRESSES)                                                                          \
+    "<vrrp xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><interface/><virtual-router-id/>"  \
+    "<state/><wanted-state/><effective-priority/><master-address/><last-change/>" ADDRESSES        \
+    "<order/></instance></vrrp>"
+
 const struct view_section vrrp_view = {
     .container = "/noria-vrrp:vrrp",
     .areas = {"vrrp"},
@@ -50,12 +55,8 @@ const struct view_section vrrp_view = {
     .command = "vrrp",
     .summary = "VRRP instances and who is master",
     .nothing = "No instance of VRRP is configured.",
-    .filter =
-        "<vrrp "
-        "xmlns=\"urn:noria:yang:noria-vrrp\"><instance><name/><interface/><virtual-router-id/>"
-        "<state/><wanted-state/><effective-priority/><master-address/><last-change/"
-        "><virtual-address/>"
-        "<order/></instance></vrrp>",
+    .filter = FILTER("<virtual-address/>"),
+    .brief_filter = FILTER("<virtual-address><address/></virtual-address>"),
     .tables = tables,
     .sentences = sentences,
 };
