@@ -17,8 +17,10 @@
 #include "base/string_match.h"
 
 #define SYNC_GROUPS "/noria-vrrp:vrrp/sync-group"
-#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
-#define DIRECTORS "/noria-director:directors/director"
+#define SERVERS_TOP "/noria-virtual-server:virtual-servers"
+#define SERVERS SERVERS_TOP "/virtual-server"
+#define DIRECTORS_TOP "/noria-director:directors"
+#define DIRECTORS DIRECTORS_TOP "/director"
 
 #define PATH_SIZE 256
 
@@ -85,7 +87,8 @@ struct assessment {
     struct pool *pool;
     size_t name_count;
     json_t *report;
-    json_t *ready; /* The JSON value for "ready", which all ready services share. */
+    json_t *ready;           /* The JSON value for "ready", which all ready services share. */
+    bool has_server_objects; /* Some object is a virtual server, a director or their container. */
     bool settling, failed;
 };
 
@@ -131,6 +134,8 @@ static struct object *add_object(struct assessment *assessment, const char *reso
     struct object *object = hash_table_find_text(&assessment->objects, path);
     if (object)
         return object;
+    assessment->has_server_objects |=
+        starts_with(path, SERVERS_TOP) || starts_with(path, DIRECTORS_TOP);
     object = xcalloc(1, sizeof(*object) + strlen(path) + 1);
     hash_table_add_text(&assessment->objects, &object->link,
                         memcpy(object->path, path, strlen(path) + 1));
@@ -321,6 +326,8 @@ enum service_kind assess_kind_of_server(const struct lyd_node *server)
 static struct obstacles find_server_obstacles(const struct assessment *assessment,
                                               const struct lyd_node *server, enum service_kind kind)
 {
+    if (!assessment->has_server_objects)
+        return (struct obstacles){0};
     struct obstacles found =
         find_obstacles(assessment, DIRECTORS, leaf_value_or(server, "director", "main"), kind);
     merge(assessment, &found,
