@@ -45,8 +45,9 @@ const struct reported_service *report_service(const struct report *report, enum 
         .state = {READINESS_UNKNOWN, "", .binding = READINESS_UNKNOWN},
         .down.others = true,
         .unready.others = true};
+    const struct reported_services *all = report_services(report, kind);
     const struct reported_service *found =
-        hash_table_find_text(&report_services(report, kind)->table, name);
+        all->count ? hash_table_find_text(&all->table, name) : NULL;
     return found ? found : &none;
 }
 
@@ -91,6 +92,8 @@ struct service_state report_state(const struct report *report, enum service_kind
 
 struct texts report_gateways(const struct report *report, const char *server)
 {
+    if (!report || !report->has_gateways)
+        return (struct texts){0};
     const struct texts gateways = report_service(report, SERVICE_ADDRESS, server)->gateways;
     return gateways.count ? gateways : report_service(report, SERVICE_ROUTE, server)->gateways;
 }

@@ -117,6 +117,7 @@ struct report {
     struct texts claimed; /**< The instances that the claim is limited to, if any. */
     uint64_t ordered;     /**< See readiness_set_ordered_entries(). */
     bool cluster_moves;   /**< An operator's action waits for cluster resources to move. */
+    bool has_gateways;    /**< Some service has a list of gateways. */
     /* The following fields are private to report_format.c. */
     json_t *json;
     struct pool pool, service_pool;

@@ -57,8 +57,8 @@ static json_t *find_section(const struct report *report, const char *name, enum 
 
 /* The sections for one kind of service. */
 struct sections {
-    json_t *binding, *causes, *down_real_servers, *failing, *fitness, *fragile, *losses, *names,
-        *notes, *orders, *outages, *serving, *sights, *sorry, *starts;
+    json_t *binding, *causes, *down_real_servers, *failing, *fitness, *fragile, *gateways, *losses,
+        *names, *notes, *orders, *outages, *serving, *sights, *sorry, *starts;
 };
 
 static struct sections find_sections(const struct report *report, enum service_kind kind)
@@ -70,6 +70,7 @@ static struct sections find_sections(const struct report *report, enum service_k
                              .failing = find_section(report, REPORT_FAILING, kind),
                              .fitness = find_section(report, REPORT_FITNESS, kind),
                              .fragile = find_section(report, REPORT_FRAGILE, kind),
+                             .gateways = json_object_get(report->json, REPORT_GATEWAYS),
                              .losses = find_section(report, REPORT_LOSSES, kind),
                              .names = find_section(report, REPORT_NAMES, kind),
                              .notes = find_section(report, REPORT_NOTES, kind),
@@ -177,8 +178,7 @@ static void read_service(struct entry_of of)
         service->sight = (unsigned)json_integer_value(find_entry(of, of.in->sights));
         service->losses = read_texts(pool, find_entry(of, of.in->losses));
         service->down_real_servers = read_texts(pool, find_entry(of, of.in->down_real_servers));
-        service->gateways = read_texts(
-            pool, json_object_get(json_object_get(of.report->json, REPORT_GATEWAYS), of.name));
+        service->gateways = read_texts(pool, find_entry(of, of.in->gateways));
         read_all_faults(of, fitness, service);
     }
     service->state.serves = find_entry(of, of.in->serving);
@@ -208,6 +208,7 @@ static void read_services(struct report *report)
                 read_service((struct entry_of){report, &in, kind, json_object_iter_key(at)});
         }
     }
+    report->has_gateways = json_object_size(json_object_get(report->json, REPORT_GATEWAYS));
     report->dead = read_labels(&report->service_pool, json_object_get(report->json, REPORT_DEAD));
     report->cluster_moves = json_is_true(find_section(report, REPORT_MOVING, SERVICE_RESOURCE));
 }
