@@ -77,10 +77,17 @@ struct holder {
     uint64_t packets; /* What the clients have sent to its virtual servers. */
 };
 
+/* An IPVS service of a virtual server of the director "main". */
+struct member {
+    const struct lyd_node *server; /* Points into survey.running. */
+    struct ipvs_service_id id;
+};
+
 /* One look at the node. It owns all that it points to. */
 struct survey {
     struct snapshot *running;
-    struct entry_list servers;
+    struct member *members;
+    size_t member_count, member_room;
     struct ipvs_engine *engine;
     bool has_ipvs;
     bool only_receives; /* The sync daemons follow an instance that is not master here. */
@@ -221,18 +228,26 @@ static void add_own_address(struct survey *survey, const struct lyd_node *server
                                            .name = leaf_value(server, "name")});
 }
 
+static void list_members(struct survey *survey)
+{
+    EACH_ENTRY(survey->engine->backend->schema, survey->running, SERVERS, entry) {
+        CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {0};
+        if (!strcmp(ipvs_desired_director(entry->node), IPVS_MAIN))
+            ipvs_ids_of(entry->node, &ids, NULL);
+        for (size_t i = 0; i < ids.count; i++) {
+            const struct member member = {entry->node, ids.list[i]};
+            ARRAY_APPEND(survey->members, survey->member_count, survey->member_room, member);
+            add_own_address(survey, member.server, &member.id);
+        }
+    }
+}
+
 static void each_service(struct survey *survey,
                          void (*visit)(struct survey *survey, const struct lyd_node *server,
                                        const struct ipvs_service_id *id))
 {
-    for (size_t i = 0; i < survey->servers.count; i++) {
-        const struct lyd_node *server = survey->servers.entries[i]->node;
-        CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {0};
-        if (!strcmp(ipvs_desired_director(server), IPVS_MAIN))
-            ipvs_ids_of(server, &ids, NULL);
-        for (size_t j = 0; j < ids.count; j++)
-            visit(survey, server, &ids.list[j]);
-    }
+    for (size_t i = 0; i < survey->member_count; i++)
+        visit(survey, survey->members[i].server, &survey->members[i].id);
 }
 
 static bool is_own(const struct survey *survey, const struct ipvs_destination *real)
@@ -327,7 +342,7 @@ static int read_ipvs(struct survey *survey)
 static void run_survey(uv_work_t *work)
 {
     struct survey *survey = ((struct ipvs_losses *)work->data)->survey;
-    each_service(survey, add_own_address);
+    list_members(survey);
     if (!survey->count)
         return;
     qsort(survey->holders, survey->count, sizeof *survey->holders, compare_addresses);
@@ -392,6 +407,7 @@ static void end_survey(uv_work_t *work, int status)
     ipvs_engine_unref(survey->engine);
     snapshot_unref(survey->running);
     json_decref(survey->own_addresses);
+    free(survey->members);
     free(survey->holders);
 }
 
@@ -400,7 +416,6 @@ static struct survey *new_survey(const struct ipvs_directors *directors)
     const struct agent *agent = directors->backend->agent;
     struct survey *survey = xcalloc(1, sizeof *survey);
     survey->running = snapshot_ref(agent->running);
-    survey->servers = lookup_list(agent->schema, survey->running, SERVERS);
     survey->engine = ipvs_engine_ref(directors->engines[0]);
     survey->has_ipvs = survey->engine->sock;
     survey->found = json_object();
