@@ -31,8 +31,7 @@ enum shrink {
     /** Only for the last column: the text goes below the row, on one line for easy copying. */
     SHRINK_BELOW,
     SHRINK_WRAP_BELOW, /**< The same, but the text wraps there. */
-    /** This column is narrowed first. If the table is still too wide, such columns are left out,
-       from the right. */
+    /** Such columns are narrowed first, and then left out, from the right. */
     SHRINK_SPARE,
     /** The text is truncated only after all other columns have reached their minimum width. */
     SHRINK_LATE,

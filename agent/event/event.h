@@ -113,8 +113,8 @@ struct event_replay *event_replay_new(const struct event_subscriber *subscriber)
  * @param start The time of the oldest event that is wanted, in nanoseconds since 1970 UTC.
  * @param last How many of the newest events are wanted, or 0 for all. Events about sessions are
  *     counted apart.
- * @param skipped Its keys are types of alarms, without a prefix, whose events are neither wanted
- * nor counted. The replay takes a reference of its own. May be NULL.
+ * @param skipped Its keys are types of alarms, without a prefix, whose events are neither
+ *     wanted nor counted. The replay takes a reference of its own. May be NULL.
  */
 void event_replay_narrow(struct event_replay *replay, int64_t start, size_t last, json_t *skipped);
 

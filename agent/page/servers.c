@@ -37,8 +37,7 @@ static void put_sorry(struct page_writer *page, const struct lyd_node *sorry)
     html_put(&page->body, "<li>sorry server <b>%s</b>%s</li>", format_endpoint(sorry).text, state);
 }
 
-/* Return whether a real server belongs in the list of faults: it has one, is off, or has an order.
- */
+/* Return whether a real server has a fault, is off, or has an order. */
 static bool stands_out(const struct view_row *real, const struct view_row *server)
 {
     return (real->standing.own && real->standing.own != server->standing.own) ||
@@ -46,8 +45,7 @@ static bool stands_out(const struct view_row *real, const struct view_row *serve
            data_is(real->object, "enabled", "false") || data_find(real->object, "order/kind");
 }
 
-/* List the real and sorry servers that stand out. A folded list of real servers hides none of them.
- */
+/* List the real and sorry servers that stand out, so that a folded list hides none of them. */
 static void put_faults(struct page_writer *page, const struct view_row *server,
                        const struct view_rows *reals)
 {

@@ -87,8 +87,7 @@ static enum outcome set_source(const struct lyd_node *check, const char *source,
                   source, check_address_text(&target->address, address));
 }
 
-/* Return the value of a check's leaf, else that in its real server's "health", else the fallback.
- */
+/* Return a check's leaf, else that of its real server's "health", else the fallback. */
 static const char *setting_of(const struct lyd_node *check, const struct lyd_node *own,
                               const char *leaf, const char *fallback)
 {

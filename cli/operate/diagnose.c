@@ -436,8 +436,8 @@ static struct lyd_node *read_surroundings(struct diagnosis *diagnosis)
 {
     AUTO_FREE char *filter = xformat(
         "<directors xmlns=\"urn:noria:yang:noria-director\"><director><name/><network-namespace/>"
-        "<parameters/><effective-parameters/><sync-daemon/></director></"
-        "directors>" FILTER_VRRP_BEGIN
+        "<parameters/><effective-parameters/><sync-daemon/></director>"
+        "</directors>" FILTER_VRRP_BEGIN
         "<multicast-group/><multicast-group-ipv6/><instance><name/><enabled/>"
         "<interface/><address-family/><preempt/>%s"
         "<virtual-address><address/><interface/></virtual-address>"

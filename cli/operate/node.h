@@ -19,9 +19,9 @@
  */
 int node_enter(const char *namespace);
 
-/** Read the node's addresses once, for all calls of the functions below until they are forgotten.
- */
+/** Read the node's addresses once, for all later calls of the functions below. */
 void node_keep_addresses(void);
+/** Free the kept addresses, so that each call reads them again. */
 void node_forget_addresses(void);
 
 /**
