@@ -130,7 +130,8 @@ static void write_why(FILE *out, const struct view_row *row)
 static const struct view_column real_columns[] = {
     {"REAL SERVER", "{:endpoint}", .ink = INK_NAME, .shrinks = SHRINK_LATE},
     {"STATE", PLACE "{*}", .ink = INK_STATE},
-    {"SINCE", "{enabled=false}|{" HEALTH "since:age}", .right = true},
+    {"SINCE", "{order/kind=leave}{order/since:age}|{enabled=false}|{" HEALTH "since:age}",
+     .right = true},
     {"WEIGHT", "{effective-weight}|{oper-status=withdrawn}0|{weight}", .right = true},
     {"OPEN", "{statistics/active-connections}|{order/connections-left}", .right = true},
     {"NEW/S", "{statistics/connection-rate:amount}", .right = true, .shrinks = SHRINK_SPARE},
