@@ -8,7 +8,7 @@ import tempfile
 
 import pytest
 
-CLIENTS = pathlib.Path(__file__).parents[2] / "integrations/resource-agents"
+CLIENTS = pathlib.Path(__file__).parents[3] / "integrations/resource-agents"
 
 
 @pytest.fixture(name="agents")
