@@ -34,8 +34,8 @@ def fixture_tree(tmp_path):
     """A tree without tests."""
     for folder in ("yang", "integrations/ansible"):
         (tmp_path / folder).mkdir(parents=True)
-    for file in ("tools/check", "tools/demo", ".ci/run", "tests/check/jobs", "tests/lab/namespaces",
-                 "tests/system/summary.py", "tests/system/engine_tests.py"):
+    for file in ("tools/check", "tools/demo", ".ci/run", "tests/check/jobs", "tests/check/digest",
+                 "tests/lab/namespaces", "tests/system/summary.py", "tests/system/engine_tests.py"):
         (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(SOURCE / file, tmp_path / file)
     for name, text in (("packages", "#!/bin/sh\ntouch installed\nexit 1\n"), ("cmake", CMAKE)):
