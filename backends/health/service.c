@@ -234,7 +234,7 @@ bool service_check_now(struct health_service *service, uint64_t since)
 
 bool service_confirm(struct health_service *service, uint64_t since)
 {
-    bool confirmed = true;
+    bool confirmed = !service->untold; /* The status lacks a result until it is announced. */
     for (size_t i = 0; i < service->server_count && !service->suspended; i++) {
         const struct health_server *server = &service->servers[i];
         for (size_t c = 0; c < server->check_count; c++) {

@@ -223,8 +223,9 @@ bool service_check_now(struct health_service *service, uint64_t since);
 
 /**
  * Run a service's checks at once unless their results are newer than `since`. In service.c.
- * @return Whether each real server that is not down has such a result, and no result is about to
- *     change. A server that is down is not awaited, since its check may take its whole timeout.
+ * @return Whether each real server that is not down has such a result, the status has all results,
+ *     and none is about to change. A server that is down is not awaited, since its check may take
+ *     its whole timeout.
  */
 bool service_confirm(struct health_service *service, uint64_t since);
 
