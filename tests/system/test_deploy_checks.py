@@ -53,7 +53,7 @@ def test_the_floor_keeps_the_last_servers_that_fail(daemon, session):
     verdict = Verdict(session)
     assert verdict.status == "warning" and not verdict.find("quorum-lost")
     assert "min-servers keeps 2 failed servers" in verdict.find(KEPT).text
-    assert run(daemon, "servers web", 1).count("down, kept") == 2
+    assert run(daemon, "servers web", 1).count("kept, down") == 2
     daemon.stop()
     with daemon.start().session() as again:
         expect_kept(again, second, third)
