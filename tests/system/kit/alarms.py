@@ -19,7 +19,7 @@ def agentx(socket):
 
 
 def alarm(session, resource_word="snmp-agent"):
-    """The leaves of the one alarm whose resource holds a word; None if there is none."""
+    """Return the leaves of the alarm whose resource contains a word, or None."""
     names = ["resource", "is-cleared", "perceived-severity", "alarm-text"]
     rows = zip(*[session.get(f"{LIST}/{name}") for name in names])
     found = [dict(zip(names, row)) for row in rows if resource_word in row[0]]

@@ -9,7 +9,7 @@ from kit.ipvs import weights
 from kit.traffic import CLEANUP, set_up_network
 from netconf import real, server, servers, wait_for
 
-# Says its name to whom connects, and then what it hears.
+# A server that sends its address to each client, and then echoes the lines of that client.
 ECHO = """
 import socketserver, sys
 class Handler(socketserver.StreamRequestHandler):
@@ -23,7 +23,7 @@ class Server(socketserver.ThreadingTCPServer):
 Server((sys.argv[1], 80), Handler).serve_forever()
 """
 
-# Connects, prints what it hears, and sends what it is told, until that ends.
+# A client that sends each line of its standard input, and prints each line from the server.
 CLIENT = """
 import socket, sys
 with socket.create_connection(("192.0.2.80", int(sys.argv[1])), timeout=60) as connection:

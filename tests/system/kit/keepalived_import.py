@@ -50,7 +50,7 @@ HOOK = re.compile(r"'/usr/bin/env' (?:'sh' '-c' 'test -e [^']*' )?"
 GLOBAL = re.compile(r"mcast group|(ARP|NA) interval|nftables|strict|startup_delay|rx_bufs|prefix|"
                     r"Max auto priority = [1-9]|Router ID|states on reload")
 
-# It writes who it is and its further arguments to the file that its first argument names.
+# The script writes its identity and its other arguments to the file in its first argument.
 TELL = '#!/bin/sh\nname=$1; shift\necho $(id -u) $(id -G) "$@" >"${0%/*}/told/$name"\n'
 
 
