@@ -81,6 +81,8 @@ struct holder {
 struct member {
     const struct lyd_node *server; /* Points into survey.running. */
     struct ipvs_service_id id;
+    struct ipvs_service *service; /* Points into survey.table; NULL if the kernel lacks it. */
+    bool is_read;                 /* The service has its destinations. */
 };
 
 /* One look at the node. It owns all that it points to. */
@@ -93,15 +95,20 @@ struct survey {
     bool only_receives; /* The sync daemons follow an instance that is not master here. */
     struct holder *holders;
     size_t count, room;
-    struct ipvs_reading *reading; /* NULL without IPVS. */
-    uint64_t entries;             /* Of the connection table. */
+    struct ipvs_lease lease;
+    int error; /* The errno of the first reading that has failed. */
+    struct ipvs_table table;
+    struct ipvs_index index;
+    uint64_t entries; /* Of the connection table, in the first `counted` members. */
+    size_t counted;
     struct ipvs_settings settings;
     struct ipvs_prefixes nat_servers;
+    bool has_nat_servers; /* They were listed. */
     bool listens[UINT16_MAX + 1];
-    json_t *own_addresses;
-    bool unties;   /* A maintenance would turn expire_quiescent_template on. */
-    json_t *found; /* For move_set_losses(). */
-    json_t *down;  /* The same. */
+    json_t *own_addresses; /* NULL until they are needed. */
+    bool unties;           /* A maintenance would turn expire_quiescent_template on. */
+    json_t *found;         /* For move_set_losses(). */
+    json_t *down;          /* The same. */
 };
 
 struct ipvs_losses {
@@ -132,10 +139,42 @@ static void add_holder(struct survey *survey, struct holder holder)
     ARRAY_APPEND(survey->holders, survey->count, survey->room, holder);
 }
 
-static const struct ipvs_service *find_service(const struct survey *survey,
-                                               const struct ipvs_service_id *id)
+static struct holder *holder_of(const struct survey *survey, const struct member *member)
 {
-    return survey->reading ? ipvs_index_find(&survey->reading->index, id) : NULL;
+    return find_holder(survey, ip_of_octets(member->id.family, member->id.address));
+}
+
+/*
+ * Return a member's service with its destinations, or an empty one. The kernel lists them for one
+ * service at a time, so they are read only where a warning depends on them.
+ */
+static const struct ipvs_service *read_service(struct survey *survey, struct member *member)
+{
+    static const struct ipvs_service none;
+    if (member->service && !member->is_read && !survey->error)
+        survey->error = ipvs_read_destinations(survey->lease.sock, member->service);
+    member->is_read = true;
+    return member->service ? member->service : &none;
+}
+
+static void each_member(struct survey *survey,
+                        void (*visit)(struct survey *survey, struct member *member))
+{
+    for (size_t i = 0; i < survey->member_count; i++)
+        visit(survey, &survey->members[i]);
+}
+
+static bool has_large_table(struct survey *survey)
+{
+    while (survey->entries <= SYNC_SMALL_TABLE && survey->counted < survey->member_count) {
+        const struct ipvs_service *service =
+            read_service(survey, &survey->members[survey->counted++]);
+        for (size_t i = 0; i < service->count; i++) {
+            const struct ipvs_destination *real = &service->destinations[i];
+            survey->entries += (uint64_t)real->active + real->inactive + real->persistent;
+        }
+    }
+    return survey->entries > SYNC_SMALL_TABLE;
 }
 
 /* A standby moves no address, but its drain sends forgotten connections to another real server. */
@@ -151,7 +190,7 @@ static void warn(struct survey *survey, const struct holder *holder, enum loss l
     move_add_loss(survey->found, holder->kind, holder->name, text);
 }
 
-static enum loss judge_server(const struct survey *survey, const struct lyd_node *server)
+static enum loss judge_server(struct survey *survey, const struct lyd_node *server)
 {
     const struct director_setup setup =
         connection_sync_setup(survey->engine->backend->schema, survey->running, IPVS_MAIN);
@@ -166,44 +205,31 @@ static enum loss judge_server(const struct survey *survey, const struct lyd_node
         return NO_ANSWER;
     if (translates)
         return FIXED_SOURCE;
-    if (survey->entries <= SYNC_SMALL_TABLE)
+    if (!has_large_table(survey))
         return NO_LOSS;
     return survey->engine->has_gap || sync_find_omission(&survey->settings) ? GAP : LARGE_TABLE;
 }
 
-static void count_entries(struct survey *survey, const struct lyd_node *server,
-                          const struct ipvs_service_id *id)
+static void look_at_service(struct survey *survey, struct member *member)
 {
-    const struct ipvs_service *service = find_service(survey, id);
-    for (size_t i = 0; service && i < service->count; i++)
-        survey->entries += (uint64_t)service->destinations[i].active +
-                           service->destinations[i].inactive + service->destinations[i].persistent;
-}
-
-static void look_at_service(struct survey *survey, const struct lyd_node *server,
-                            const struct ipvs_service_id *id)
-{
-    const struct ipvs_service *service = find_service(survey, id);
-    struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
+    struct holder *holder = holder_of(survey, member);
+    if (!member->service || !holder || holder->kind != SERVICE_INSTANCE)
+        return;
+    const struct ipvs_service *service = read_service(survey, member);
     bool busy = false;
-    if (service && holder)
-        holder->packets += service->statistics.in_packets;
-    for (size_t i = 0; service && i < service->count; i++) {
-        const struct ipvs_destination *real = &service->destinations[i];
-        const struct ip_address address = ip_of_octets(real->id.family, real->id.address);
-        busy |= real->active > 0;
-        if (real->method == IP_VS_CONN_F_MASQ)
-            ipvs_prefixes_add(&survey->nat_servers, &address);
-    }
-    if (busy && holder && holder->kind == SERVICE_INSTANCE)
-        warn(survey, holder, judge_server(survey, server), leaf_value(server, "name"));
+    holder->packets += service->statistics.in_packets;
+    for (size_t i = 0; i < service->count; i++)
+        busy |= service->destinations[i].active > 0;
+    if (busy)
+        warn(survey, holder, judge_server(survey, member->server),
+             leaf_value(member->server, "name"));
 }
 
 /* A new master resets the connections of a real server that it finds down. */
-static void look_at_health(struct survey *survey, const struct lyd_node *server,
-                           const struct ipvs_service_id *id)
+static void look_at_health(struct survey *survey, struct member *member)
 {
-    const struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
+    const struct lyd_node *server = member->server;
+    const struct holder *holder = holder_of(survey, member);
     if (!holder)
         return;
     CHILDREN(server, "real-server", real) {
@@ -235,46 +261,40 @@ static void list_members(struct survey *survey)
         if (!strcmp(ipvs_desired_director(entry->node), IPVS_MAIN))
             ipvs_ids_of(entry->node, &ids, NULL);
         for (size_t i = 0; i < ids.count; i++) {
-            const struct member member = {entry->node, ids.list[i]};
+            const struct member member = {.server = entry->node, .id = ids.list[i]};
             ARRAY_APPEND(survey->members, survey->member_count, survey->member_room, member);
             add_own_address(survey, member.server, &member.id);
         }
     }
 }
 
-static void each_service(struct survey *survey,
-                         void (*visit)(struct survey *survey, const struct lyd_node *server,
-                                       const struct ipvs_service_id *id))
-{
-    for (size_t i = 0; i < survey->member_count; i++)
-        visit(survey, survey->members[i].server, &survey->members[i].id);
-}
-
-static bool is_own(const struct survey *survey, const struct ipvs_destination *real)
+static bool is_own(struct survey *survey, const struct ipvs_destination *real)
 {
     char text[INET6_ADDRSTRLEN];
+    if (!survey->own_addresses)
+        survey->own_addresses = group_fixed_addresses(survey->running);
     return json_object_get(survey->own_addresses,
                            ip_text(ip_of_octets(real->id.family, real->id.address), text));
 }
 
-static void look_for_untying(struct survey *survey, const struct lyd_node *server,
-                             const struct ipvs_service_id *id)
+static void look_for_untying(struct survey *survey, struct member *member)
 {
-    const struct ipvs_service *service = find_service(survey, id);
-    for (size_t i = 0; service && i < service->count; i++)
-        survey->unties |=
-            service->flags & IP_VS_SVC_F_PERSISTENT && is_own(survey, &service->destinations[i]);
+    if (!member->service || !(member->service->flags & IP_VS_SVC_F_PERSISTENT))
+        return;
+    const struct ipvs_service *service = read_service(survey, member);
+    for (size_t i = 0; i < service->count; i++)
+        survey->unties |= is_own(survey, &service->destinations[i]);
 }
 
 /* A backup gives other nodes the weight 0 by itself, in a service with a local real server. */
-static void look_for_sessions(struct survey *survey, const struct lyd_node *server,
-                              const struct ipvs_service_id *id)
+static void look_for_sessions(struct survey *survey, struct member *member)
 {
-    const struct ipvs_service *service = find_service(survey, id);
+    const struct ipvs_service *service = read_service(survey, member);
+    const struct lyd_node *server = member->server;
+    const struct holder *holder = holder_of(survey, member);
     const char *name = leaf_value(server, "name");
-    for (size_t i = 0; service && i < service->count; i++) {
+    for (size_t i = 0; i < service->count; i++) {
         const struct ipvs_destination *real = &service->destinations[i];
-        const struct holder *holder = find_holder(survey, ip_of_octets(id->family, id->address));
         if (real->weight || !real->persistent || is_own(survey, real) ||
             (holder && holder->standby && leaf_flag(server, "local-real-server")))
             continue;
@@ -292,23 +312,44 @@ static void look_at_persistence(struct survey *survey)
     const struct director_setup setup =
         connection_sync_setup(survey->engine->backend->schema, survey->running, IPVS_MAIN);
     if (!survey->engine->unties && !connection_sync_parameter(&setup, IPVS_UNTIE_PARAMETER))
-        each_service(survey, look_for_untying);
+        each_member(survey, look_for_untying);
     if (survey->unties)
-        each_service(survey, look_for_sessions);
+        each_member(survey, look_for_sessions);
 }
 
 static bool has_service(const struct survey *survey, struct ip_address address, uint16_t port)
 {
     struct ipvs_service_id id = {.family = address.family, .protocol = IPPROTO_TCP, .port = port};
     memcpy(id.address, address.octets, sizeof id.address);
-    return find_service(survey, &id);
+    return ipvs_index_find(&survey->index, &id);
 }
 
-static enum loss judge_connection(const struct survey *survey, const struct ipvs_tcp_socket *tcp)
+static void list_nat_servers(struct survey *survey, struct member *member)
+{
+    const struct ipvs_service *service = read_service(survey, member);
+    for (size_t i = 0; i < service->count; i++) {
+        const struct ipvs_destination *real = &service->destinations[i];
+        const struct ip_address address = ip_of_octets(real->id.family, real->id.address);
+        if (real->method == IP_VS_CONN_F_MASQ)
+            ipvs_prefixes_add(&survey->nat_servers, &address);
+    }
+}
+
+static bool is_nat_server(struct survey *survey, const struct ip_address *address)
+{
+    if (!survey->has_nat_servers) {
+        each_member(survey, list_nat_servers);
+        ipvs_prefixes_sort(&survey->nat_servers);
+        survey->has_nat_servers = true;
+    }
+    return ipvs_prefixes_have(&survey->nat_servers, address);
+}
+
+static enum loss judge_connection(struct survey *survey, const struct ipvs_tcp_socket *tcp)
 {
     const uint32_t timeout = survey->settings.timeouts[0];
     if (tcp->target.family) /* conntrack may also show the translations of IPVS itself. */
-        return ipvs_prefixes_have(&survey->nat_servers, &tcp->target) ? NO_LOSS : DNAT;
+        return is_nat_server(survey, &tcp->target) ? NO_LOSS : DNAT;
     if (has_service(survey, tcp->address, tcp->port) || has_service(survey, tcp->address, 0))
         return timeout && tcp->idle_seconds >= timeout ? IDLE : NO_LOSS;
     /* The node's outgoing connections have no listener, but neither has a server that stops. */
@@ -327,16 +368,25 @@ static void look_at_connection(void *arg, const struct ipvs_tcp_socket *tcp)
     warn(survey, holder, judge_connection(survey, tcp), what);
 }
 
-/* Return 0 or an errno. */
-static int read_ipvs(struct survey *survey)
+static void read_ipvs(struct survey *survey)
 {
-    struct ipvs_lease lease;
-    int error = ipvs_pool_take(survey->engine->pool, &lease);
-    if (error)
-        return error;
-    error = ipvs_tuning_read(lease.sock, NULL, &survey->settings);
-    ipvs_pool_give(survey->engine->pool, &lease, error);
-    return error ? error : ipvs_cache_read(survey->engine->cache, uv_hrtime(), 0, &survey->reading);
+    survey->error = ipvs_tuning_read(survey->lease.sock, NULL, &survey->settings);
+    if (!survey->error)
+        survey->error = ipvs_read_services(survey->lease.sock, &survey->table);
+    ipvs_index_make(&survey->table, &survey->index);
+    for (size_t i = 0; i < survey->member_count; i++)
+        survey->members[i].service = ipvs_index_find(&survey->index, &survey->members[i].id);
+}
+
+/* Return 0 or an errno. */
+static int look_at_traffic(struct survey *survey)
+{
+    const int error = ipvs_list_tcp_sockets(SOCKETS_MS, look_at_connection, survey);
+    each_member(survey, look_at_service);
+    look_at_persistence(survey);
+    /* A node without conntrack has no such list, and a part of a long one is a fair sample. */
+    ipvs_list_tcp_translations(TRANSLATIONS_MS, look_at_connection, survey);
+    return error;
 }
 
 static void run_survey(uv_work_t *work)
@@ -346,18 +396,16 @@ static void run_survey(uv_work_t *work)
     if (!survey->count)
         return;
     qsort(survey->holders, survey->count, sizeof *survey->holders, compare_addresses);
-    each_service(survey, look_at_health);
-    int error = survey->has_ipvs ? read_ipvs(survey) : 0;
-    if (!error) {
-        error = ipvs_list_tcp_sockets(SOCKETS_MS, look_at_connection, survey);
-        each_service(survey, count_entries);
-        each_service(survey, look_at_service);
-        look_at_persistence(survey);
-        ipvs_prefixes_sort(&survey->nat_servers);
-        /* A node without conntrack has no such list, and a part of a long one is a fair sample. */
-        ipvs_list_tcp_translations(TRANSLATIONS_MS, look_at_connection, survey);
-    }
-    for (size_t i = 0; error && i < survey->count; i++)
+    each_member(survey, look_at_health);
+    if (survey->has_ipvs)
+        survey->error = ipvs_pool_take(survey->engine->pool, &survey->lease);
+    const bool reads = survey->has_ipvs && !survey->error;
+    if (reads)
+        read_ipvs(survey);
+    const bool failed = survey->error || look_at_traffic(survey) || survey->error;
+    if (reads)
+        ipvs_pool_give(survey->engine->pool, &survey->lease, survey->error);
+    for (size_t i = 0; failed && i < survey->count; i++)
         warn(survey, &survey->holders[i], UNKNOWN, "the virtual addresses");
 }
 
@@ -403,7 +451,8 @@ static void end_survey(uv_work_t *work, int status)
     tell_packets(losses->directors->backend->agent, survey);
     ipvs_prefixes_clear(&survey->nat_servers);
     ipvs_settings_clear(&survey->settings);
-    ipvs_reading_unref(survey->reading);
+    ipvs_index_clear(&survey->index);
+    ipvs_table_clear(&survey->table);
     ipvs_engine_unref(survey->engine);
     snapshot_unref(survey->running);
     json_decref(survey->own_addresses);
@@ -420,7 +469,6 @@ static struct survey *new_survey(const struct ipvs_directors *directors)
     survey->has_ipvs = survey->engine->sock;
     survey->found = json_object();
     survey->down = json_object();
-    survey->own_addresses = group_fixed_addresses(survey->running);
     const char *followed =
         connection_sync_setup(agent->schema, survey->running, IPVS_MAIN).followed;
     EACH_ENTRY(agent->schema, survey->running, INSTANCES, instance) {
