@@ -26,8 +26,9 @@ from collections.abc import Callable
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from ecmp import ROUTER, Site, carried, set_reachable, shell, socket_in, talking  # noqa: E402
-from group import Member  # noqa: E402
+from ecmp import ROUTER, Site, carried, set_reachable, talking  # noqa: E402
+from kit.hosts import socket_in  # noqa: E402
+from kit.nodes import Member  # noqa: E402
 from netconf import servers  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 
@@ -79,7 +80,7 @@ def count_losses(site: Site) -> int:
     set_reachable(charlie, False)
     lost += count("gets its real servers back", lambda: set_reachable(charlie, True), two, three)
     charlie.stop()
-    shell(charlie.node, "ip route flush table 110; ipvsadm -C")
+    charlie.node.shell("ip route flush table 110; ipvsadm -C")
     lost += count("returns from a boot", charlie.start, two, three)
     two = [alpha, charlie]
     lost += count("is drained", lambda: bravo.do("drain", "--director"), three, two)

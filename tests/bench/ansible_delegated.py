@@ -13,8 +13,8 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import AGENT, PERMIT_ADMIN, make_user  # noqa: E402
-from group import Network  # noqa: E402
 from group_sync import in_sync  # noqa: E402
+from kit.networks import Network  # noqa: E402
 from netconf import server, servers  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 from playbooks import calm_settings, fleet_player, host, play_of  # noqa: E402

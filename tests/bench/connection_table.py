@@ -18,9 +18,9 @@ from collections.abc import Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from bridge_hosts import REAL, add_host, remove_host  # noqa: E402
 from daemon import Daemon  # noqa: E402
 from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows  # noqa: E402
+from kit.vrrp_nodes import REAL, add_host, remove_host  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
 from usage import memory, processor_time  # noqa: E402

@@ -29,10 +29,11 @@ sys.path.insert(0, str(ROOT / "tests/system"))
 
 from cli import noria  # noqa: E402
 from daemon import Daemon  # noqa: E402
+from kit.hosts import entered  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread  # noqa: E402
 from programs import compiled  # noqa: E402
-from sync_table import SYNC_GROUP, count_connections, entered, make_entry, read_lines  # noqa: E402
+from sync_table import SYNC_GROUP, count_connections, make_entry, read_lines  # noqa: E402
 from usage import processor_time  # noqa: E402
 from vrrp import Node, run  # noqa: E402
 

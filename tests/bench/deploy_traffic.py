@@ -16,8 +16,8 @@ import time
 from collections.abc import Iterable, Iterator, Mapping
 
 from at_random_network import CLIENTS, DIRECTOR, NAMESPACES, VIP, Servers, connect_namespaces
+from kit.hosts import entered
 from netconf import wait_for
-from sync_table import entered
 
 SERVICES = {"web": 80, "api": 8080, "mail": 25}
 HOSTS = {name: f"198.51.100.{number}" for number, name in enumerate(

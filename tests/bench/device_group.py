@@ -17,8 +17,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 from commit_scale import (LARGE, SMALL, WARM_UP, Changer, check_size, check_weight,  # noqa: E402
                           edit, get, local, name, subtree)
 from daemon import BUILD  # noqa: E402
-from group import Network  # noqa: E402
 from group_sync import in_sync, sync_status  # noqa: E402
+from kit.networks import Network  # noqa: E402
 from netconf import server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, show, spread, timed  # noqa: E402
 from varied import configuration, in_real  # noqa: E402

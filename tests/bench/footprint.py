@@ -20,9 +20,10 @@ from typing import NamedTuple
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import AGENT  # noqa: E402
-from group import Member, Network  # noqa: E402
 from health import check, health  # noqa: E402
 from health_checks import HTTP_PORT, TCP_PORT, web_server  # noqa: E402
+from kit.networks import Network  # noqa: E402
+from kit.nodes import Member  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude  # noqa: E402
 from snmp_walk import snmpd  # noqa: E402

@@ -15,6 +15,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Iterator
 
+from kit.hosts import entered
 from pairs import Ratio, conclude, in_turn, show, spread, timed
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
@@ -22,7 +23,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 from daemon import Daemon  # noqa: E402
 from director import director, directors  # noqa: E402
 from netconf import Session, server, servers  # noqa: E402
-from nftables import UDP, V4, Network, inside, nft, open_socket, settings, virtual  # noqa: E402
+from nftables import UDP, V4, Network, nft, open_socket, settings, virtual  # noqa: E402
 
 SMALL, LARGE = 100, 10000
 RATES = range(100, 120)  # that the virtual servers share
@@ -35,7 +36,7 @@ def start(folder: str, namespace: str | None = None) -> Daemon:
     """An agent, in a new network namespace if one is named."""
     if namespace:
         subprocess.run(["ip", "netns", "add", namespace], check=True)
-    with inside(namespace):
+    with entered(namespace):
         daemon: Daemon = Daemon(tempfile.mkdtemp(dir=folder), configuration=QUIET).start()
     return daemon
 
@@ -79,7 +80,7 @@ def limits(folder: str) -> Ratio:
 
 def received() -> int:
     """Packets that have reached the real server."""
-    with inside("server"), open("/proc/thread-self/net/dev", encoding="ascii") as devices:
+    with entered("server"), open("/proc/thread-self/net/dev", encoding="ascii") as devices:
         return int(devices.read().split("eth0:")[1].split()[1])
 
 

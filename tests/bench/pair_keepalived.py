@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import time
 
-from group import Network
+from kit.networks import Network
 from netconf import wait_for
 from pair_operations import MOVE
 from pair_rig import LIMIT, Director

@@ -18,12 +18,12 @@ from typing import NamedTuple
 import cli
 import usage
 from daemon import AGENT, BUILD, SOURCE, YANG_DIRS
-from group import Member, Network
 from group_sync import in_sync
+from kit.networks import Network
+from kit.nodes import Member
 from namespaces import entered
 from netconf import wait_for
 from programs import compiled
-from vrrp import Node
 
 LIMIT = int(os.environ.get("LIMIT", 60))  # seconds for a command, a reply or a wait
 # There a command's start and the idle corosync take so long that they would hide any growth.
@@ -78,7 +78,7 @@ class Director(Member):
         except subprocess.TimeoutExpired:
             self.kill()
         finally:
-            Node(self.number, self).kill_keepalived()
+            self.kill_keepalived()
 
 
 class RealServers:
@@ -176,7 +176,7 @@ class Pair:
     def keepaliveds(self) -> list[int]:
         """The processes of both."""
         return [process for member in self.members
-                if (pid := Node(member.number, member).keepalived())
+                if (pid := member.keepalived())
                 for process in usage.family(pid)]
 
     def settle(self, pause: float) -> None:

@@ -31,11 +31,12 @@ from commit_scale import check_size, local, memory  # noqa: E402
 from daemon import SOURCE, YANG_DIRS, Daemon, free_port  # noqa: E402
 from health_checks import agent_configuration, measure, web_server  # noqa: E402
 from ipvs import LARGE, SMALL, Writes, edit, seconds_until  # noqa: E402
+from kit.commands import commit  # noqa: E402
 from namespaces import agent  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, in_turn, show, spread  # noqa: E402
 from snmp_walk import wait_until_served, walk  # noqa: E402
-from status_page import TOKEN, commit  # noqa: E402
+from status_page import TOKEN  # noqa: E402
 from usage import processor_time  # noqa: E402
 
 ROUNDS, EDITS = 15, 10

@@ -14,8 +14,8 @@ from collections.abc import Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from ecmp import ADDRESS, Site, carried, count_lost, manual, shell  # noqa: E402
-from group import Member, wait_until_whole  # noqa: E402
+from ecmp import ADDRESS, Site, carried, count_lost, manual  # noqa: E402
+from kit.nodes import Member, wait_until_whole  # noqa: E402
 from volume_database import fail, step  # noqa: E402
 
 CONNECTIONS = 400
@@ -32,7 +32,7 @@ def type_on(member: Member, *words: str, status: int = 0) -> None:
 def show_route(site: Site, *directors: Member) -> None:
     site.wait_for_hops(*directors)
     print(f"router$ ip route show {ADDRESS}")
-    print(shell(site.router, f"ip route show {ADDRESS}"), end="")
+    print(site.router.shell(f"ip route show {ADDRESS}"), end="")
 
 
 def check(connections: list[socket.socket], lost: int = 0) -> None:

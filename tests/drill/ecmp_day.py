@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, Iterator, Sequence
 
 from checks import SLACK
+from kit.nodes import wait_until_whole
 from local_day import LocalDay
 from machines import SOURCE
 from plan import Step
@@ -23,8 +24,7 @@ from world import HELD, SERVED, STUCK, TOLD, Failure, need, step
 
 sys.path.append(str(SOURCE / "tests" / "system"))
 
-from ecmp import ADDRESS, ADDRESS_SIX, Site, shell, talking  # noqa: E402
-from group import wait_until_whole  # noqa: E402
+from ecmp import ADDRESS, ADDRESS_SIX, Site, talking  # noqa: E402
 
 NAMES = ("alpha", "bravo", "charlie")
 ADDRESSES = (ADDRESS, ADDRESS_SIX)
@@ -160,9 +160,10 @@ class Day(LocalDay):
             self.site.kill_daemons(name)
         if part == "machine":
             own.signal_all(signal.SIGKILL)
-            shell(own.member.node, "ipvsadm -C; ip address flush dev lo scope global; "
-                  "ip route flush table all proto 110; ip -6 route flush table all proto 110; "
-                  "sysctl -w net.ipv4.vs.sloppy_tcp=0 net.ipv4.vs.schedule_icmp=0")
+            own.member.node.shell("ipvsadm -C; ip address flush dev lo scope global; "
+                                  "ip route flush table all proto 110; "
+                                  "ip -6 route flush table all proto 110; "
+                                  "sysctl -w net.ipv4.vs.sloppy_tcp=0 net.ipv4.vs.schedule_icmp=0")
 
     def send(self, own: Director, part: str, number: int) -> None:
         if part == "machine":

@@ -26,6 +26,7 @@ from group_rights import RIGHTS, SOURCES, toggle
 from group_settings import server_path, unlisted
 from group_site import MemberSite
 from group_units import UnitNetwork
+from kit.networks import Network
 from local_day import LocalDay
 from plan import Step
 from surroundings import CHILDREN, CLOCK_STEPS, FOLDER_FAULTS, HANGING, Site
@@ -34,7 +35,6 @@ from world import HELD, STUCK, TOLD, Failure, NotNow, need, step
 # group_members has put tests/system on the path.
 from cli import advice_of
 from faults import fill
-from group import Network
 from group_sync import SYNC, call, commit, in_sync, item, lose_journal, obey, state
 from netconf import AGENT, real, server, servers, wait_for
 

@@ -11,12 +11,12 @@ from group_ledger import Leaves, Ledger
 from group_orders import ORDERS, Order, Target, orders_of
 from group_rights import rights_of
 from group_settings import Settings, orphans, servers_for, settings_of
+from kit.nodes import GROUP, Member
 from machines import SOURCE
 from world import DATA, HELD, TOLD, Failure
 
 sys.path.append(str(SOURCE / "tests" / "system"))
 
-from group import GROUP, Member  # noqa: E402
 from group_sync import SERVERS, SYNC, bare  # noqa: E402
 
 STATE = (f'<device-group xmlns="{GROUP}"/><group-sync xmlns="{SYNC}"><status/></group-sync>'

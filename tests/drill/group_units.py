@@ -12,7 +12,8 @@ from typing import Any, Optional
 
 import group_members  # noqa: F401 (it puts tests/system on the path)
 from daemon import SOURCE, YANG_DIRS
-from group import Member, Network
+from kit.networks import Network
+from kit.nodes import Member
 from netconf import wait_for
 from service_manager import BOOT, MODULES, PROGRAMS, UNITS, output_of, write_units
 

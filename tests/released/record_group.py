@@ -12,9 +12,10 @@ import sys
 import tempfile
 from collections.abc import Iterable
 
-from group import Member, Network
 from group_sync import edit, in_sync, no_server, server
 from kit.group_orders import agree
+from kit.networks import Network
+from kit.nodes import Member
 from kit.planned_moves import REBOOTED
 from netconf import real
 

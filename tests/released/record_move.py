@@ -11,7 +11,8 @@ import shutil
 import sys
 import tempfile
 
-from kit.pairs import ADDRESS, Director, directors, instance
+from kit.nodes import ADDRESS, Member
+from kit.pairs import directors, instance
 from kit.planned_moves import wait_for_leaf
 from netconf import wait_for
 from record_group import copy_state, make_up_boot
@@ -19,7 +20,7 @@ from record_group import copy_state, make_up_boot
 CHECK = "health delay-loop 300ms retry 0 check port tcp"
 
 
-def work(alpha: Director, bravo: Director) -> None:
+def work(alpha: Member, bravo: Member) -> None:
     """No IPVS counts connections here, so the drain of alpha's real server keeps the move open.
 
     Nothing listens on port 25. The move stores that virtual server's name, to excuse its fault.

@@ -14,7 +14,7 @@ import struct
 import subprocess
 import time
 
-from sync_table import entered
+from kit.hosts import entered
 
 CLIENTS, DIRECTOR, SERVERS = NAMESPACES = ("random-clients", "random-director", "random-servers")
 VIP = "192.0.2.80"

@@ -11,10 +11,10 @@ import paramiko
 from at_random_network import DIRECTOR, VIP, Clients
 from daemon import nacm
 from health import HEALTH, check, health
+from kit.hosts import entered
 from kit.ssh import keygen
 from kit.ssh_session import SshSession
 from netconf import SERVERS, real, server, servers
-from sync_table import entered
 
 HISTORY = "urn:noria:yang:noria-history"
 OPERATIONS = "urn:noria:yang:noria-operations"

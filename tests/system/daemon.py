@@ -163,6 +163,26 @@ class Daemon:
         misspelt = self.log_file.exists() and re.search("no YANG module has the .*", self.log())
         assert not misspelt, misspelt[0]
 
+    def keepalived(self, file="keepalived.pid"):
+        """The process id in a file of its keepalived, or None."""
+        try:
+            return int((self.run / "vrrp" / file).read_text())
+        except (OSError, ValueError):
+            return None
+
+    def kill_keepalived(self):
+        """It outlives the agent, and a clean end would take seconds. Its files may be stale."""
+        for pid in (self.keepalived(), self.keepalived("vrrp.pid")):
+            with contextlib.suppress(OSError):
+                if "keepalived" in os.readlink(f"/proc/{pid}/exe"):
+                    os.kill(pid, signal.SIGKILL)
+
+    def vrrp_state(self, name="web"):
+        with self.session() as session:
+            names = session.get("vrrp/instance/name")
+            states = session.get("vrrp/instance/state")
+        return dict(zip(names, states)).get(name)
+
     def forget_crashes(self):
         """The next kill does not count, so that many kills raise no alarm."""
         (self.run / "crashes").unlink(missing_ok=True)

@@ -7,9 +7,7 @@ Each is a network namespace of one kernel with IPVS. The router and the director
 """
 
 import contextlib
-import ctypes
 import itertools
-import os
 import re
 import select
 import socket
@@ -20,7 +18,8 @@ import threading
 import time
 
 from daemon import SOURCE
-from group import Namespaces, Network
+from kit.hosts import Host, socket_in
+from kit.networks import Network
 from manual import real_server_commands
 from netconf import wait_for
 
@@ -28,8 +27,7 @@ ADDRESS, ROUTER = "203.0.113.80", "192.0.2.254"
 ADDRESS_SIX = "2001:db8:2::80"
 LARGE = 8000  # bytes of the reply to the message "L"
 REALS = ("192.0.2.101", "192.0.2.102", "192.0.2.103")
-CLONE_NEWNET, IP_FREEBIND = 0x40000000, 15
-LIBC = ctypes.CDLL(None, use_errno=True)
+IP_FREEBIND = 15
 
 ROUTER_CONF = """
 router id 192.0.2.254;
@@ -70,22 +68,6 @@ def with_bfd(configuration):
 def with_quick_retry(configuration):
     """The page's bird waits for up to half a minute after a session has failed."""
     return configuration.replace("error wait time 5, 30", "error wait time 1, 1")
-
-
-def shell(node, text):
-    return subprocess.run([*node.prefix, "sh", "-ec", text], check=True, capture_output=True,
-                          text=True).stdout
-
-
-def socket_in(node, *kind):
-    """A socket in the network of a node."""
-    with open(f"/proc/{node.holder.pid}/ns/net", "rb") as there, \
-            open("/proc/thread-self/ns/net", "rb") as home:
-        assert LIBC.setns(there.fileno(), CLONE_NEWNET) == 0, os.strerror(ctypes.get_errno())
-        try:
-            return socket.socket(*kind)
-        finally:
-            LIBC.setns(home.fileno(), CLONE_NEWNET)
 
 
 def family_of(address):
@@ -142,12 +124,10 @@ class Site(contextlib.ExitStack):
         return self
 
     def add_node(self, name, address=None):
-        node = Namespaces(name)
-        self.callback(node.end)
         if address:
-            self.network.switch.ip(f"link add to-{name} up master switch0 type veth "
-                                   f"peer name eth0 netns {node.holder.pid}")
-            node.ip("link set lo up", "link set eth0 up", f"address add {address}/24 dev eth0")
+            return self.network.switch.add_host(name, address)
+        node = Host(name)
+        self.callback(node.end)
         return node
 
     def make_router(self):
@@ -157,9 +137,9 @@ class Site(contextlib.ExitStack):
                        "address add 2001:db8::254/64 dev eth0 nodad")
         self.client.ip("link set eth0 up", "address add 198.51.100.2/24 dev eth0",
                        "route add default via 198.51.100.1")
-        shell(self.router, "sysctl -w net.ipv4.ip_forward=1 net.ipv4.fib_multipath_hash_policy=1 "
-              "net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0 "
-              "net.ipv6.conf.all.forwarding=1 net.ipv6.fib_multipath_hash_policy=1")
+        self.router.shell("sysctl -w net.ipv4.ip_forward=1 net.ipv4.fib_multipath_hash_policy=1 "
+                          "net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0 "
+                          "net.ipv6.conf.all.forwarding=1 net.ipv6.fib_multipath_hash_policy=1")
         # The client has further addresses, which are behind a smaller MTU.
         self.router.ip("address add 2001:db8:8::1/64 dev out nodad",
                        "route add 198.18.0.0/16 via 198.51.100.2 mtu lock 1400",
@@ -173,8 +153,8 @@ class Site(contextlib.ExitStack):
         for number, address in enumerate(REALS):
             node = self.add_node(f"web{number}", address)
             self.reals.append(node)
-            shell(node, "\n".join([*real_server_commands(ADDRESS),
-                                   f"ip route add default via {ROUTER}"]))
+            node.shell("\n".join([*real_server_commands(ADDRESS),
+                                  f"ip route add default via {ROUTER}"]))
             node.ip(f"address add 2001:db8::{101 + number}/64 dev eth0 nodad",
                     f"address add {ADDRESS_SIX} dev lo", "route add ::/0 via 2001:db8::254")
             listeners.append(socket_in(node, socket.AF_INET6))
@@ -245,7 +225,7 @@ class Site(contextlib.ExitStack):
 
     def hops(self, address=ADDRESS):
         """The names of the directors to which the router's kernel sends an address's packets."""
-        text = shell(self.router, f"ip -{6 if ':' in address else 4} route show {address}")
+        text = self.router.shell(f"ip -{6 if ':' in address else 4} route show {address}")
         numbers = {int(number) for number in re.findall(r"via \S*[.:](\d+) ", text)}
         return {one.name for one in self.directors if one.number in numbers}
 

@@ -6,7 +6,8 @@ import select
 import socket
 
 from cli import noria
-from nftables import TCP, UDP, V4, Network, inside, ip, open_socket, reset, sysctl
+from kit.hosts import entered
+from nftables import TCP, UDP, V4, Network, ip, open_socket, reset, sysctl
 
 # What directors send each other, by the words of diagnose: group, type of socket, protocol, port.
 OF_A_PAIR = {"the advertisements of VRRP": ("224.0.0.18", socket.SOCK_RAW, 112, 0),
@@ -18,9 +19,9 @@ OF_A_GROUP = [(TCP, 830), (UDP, 5415), (UDP, 5416)]
 def reaches(origin, target, source, own, packet, patience):
     """Whether such a packet gets from one namespace to another."""
     group, kind, protocol, port = packet
-    with inside(target):
+    with entered(target):
         receiver = socket.socket(socket.AF_INET, kind, protocol)
-    with inside(origin):
+    with entered(origin):
         sender = socket.socket(socket.AF_INET, kind, protocol)
     with receiver, sender:
         receiver.bind(("", port))

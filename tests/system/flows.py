@@ -6,9 +6,10 @@ import struct
 import threading
 import time
 
-from bridge_hosts import REAL
+from kit.hosts import entered
+from kit.vrrp_nodes import REAL
 from netconf import wait_for
-from sync_table import entered, read_lines
+from sync_table import read_lines
 from vrrp import ADDRESS, run
 
 IDLE_PORT, SHORT_PORT = 80, 81

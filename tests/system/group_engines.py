@@ -3,8 +3,8 @@
 import contextlib
 
 from daemon import AGENT, Daemon
-from group import GROUP, PATIENT_MS, Member
 from group_sync import in_sync
+from kit.nodes import GROUP, PATIENT_MS, Member
 
 
 def listening(failure_timeout=PATIENT_MS):

@@ -3,8 +3,8 @@
 import json
 import subprocess
 
-from group import GROUP
-from kit.ansible_modules import Node
+from kit.ansible_modules import ManagedAgent
+from kit.nodes import GROUP
 from netconf import RpcError
 from restconf import JSON, PASSWORD
 
@@ -53,7 +53,7 @@ def by_restconf(member, kind, force=False, seconds=40):
 
 def by_collection(member, kind, force=False, seconds=40):
     state = {HAND_OVER: "handed-over", TAKE_BACK: "in-service"}.get(kind, kind)
-    with Node(member).session() as session:
+    with ManagedAgent(member).session() as session:
         try:
             duty.change(session, {"state": state, "reason": "patch", "force": force,
                                   "timeout": seconds}, False)

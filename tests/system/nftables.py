@@ -6,7 +6,6 @@ takes long to start a program.
 """
 
 import contextlib
-import ctypes
 import errno
 import ipaddress
 import socket
@@ -14,6 +13,7 @@ import struct
 import subprocess
 from xml.etree import ElementTree
 
+from kit.hosts import entered
 from netconf import SERVERS, real, server
 
 TCP, UDP, SCTP = socket.IPPROTO_TCP, socket.IPPROTO_UDP, socket.IPPROTO_SCTP
@@ -77,30 +77,16 @@ SYSCTLS = {None: {"ipv4/ip_forward": 1, "ipv6/conf/all/forwarding": 1,
                   "ipv4/conf/inside/accept_local": 1},
            "server": {"ipv4/conf/all/arp_announce": 2}}
 
-LIBC = ctypes.CDLL(None)
-
-
-@contextlib.contextmanager
-def inside(namespace):
-    """This thread in a network namespace; None: where it is."""
-    with open("/proc/self/ns/net", "rb") as home, \
-            open(f"/run/netns/{namespace}" if namespace else home.name, "rb") as there:
-        assert LIBC.setns(there.fileno(), 0) == 0
-        try:
-            yield
-        finally:
-            LIBC.setns(home.fileno(), 0)
-
 
 def sysctl(name, value=None, namespace=None):
     """Write a parameter below net, or read it."""
-    with inside(namespace), open(f"/proc/sys/net/{name}", "r+", encoding="ascii") as file:
+    with entered(namespace), open(f"/proc/sys/net/{name}", "r+", encoding="ascii") as file:
         return int(file.read()) if value is None else file.write(str(value))
 
 
 def nft(commands, namespace=None):
     """What nft prints for some commands, which are one transaction."""
-    with inside(namespace):
+    with entered(namespace):
         done = subprocess.run(["nft", "-f", "-"], input=commands, text=True, capture_output=True,
                               check=False)
     assert done.returncode == 0, done.stderr
@@ -109,13 +95,13 @@ def nft(commands, namespace=None):
 
 def ip(commands, namespace=None):
     """Run commands of ip, one on each line."""
-    with inside(namespace):
+    with entered(namespace):
         subprocess.run(["ip", "-b", "-"], input=commands.strip(), text=True, check=True)
 
 
 def open_socket(namespace, address, protocol, port=0):
     six = ":" in address
-    with inside(namespace):
+    with entered(namespace):
         made = socket.socket(socket.AF_INET6 if six else socket.AF_INET,
                              socket.SOCK_DGRAM if protocol == UDP else socket.SOCK_STREAM, protocol)
     made.setblocking(False)

@@ -4,9 +4,10 @@ import contextlib
 import socket
 
 from daemon import AGENT, nacm
-from ecmp import socket_in
-from group import Member, Network
 from group_sync import edit, in_sync
+from kit.hosts import socket_in
+from kit.networks import Network
+from kit.nodes import Member
 from kit.ssh import keygen
 from kit.ssh_session import SshSession
 from netconf import SERVERS, wait_for

@@ -7,7 +7,6 @@ import http.client
 import re
 import subprocess
 
-import cli
 
 TOKEN = "correct-horse"
 EVIL = "<script>alert(1)</script>\"'&amp;"
@@ -57,11 +56,6 @@ def text_of(port, part="main", **headers):
     pattern = "<main>.*</main>" if part == "main" else f'<{tag}[^>]* id="{part}".*?</{tag}>'
     found = re.search(pattern, page(port, **headers), re.S)
     return " ".join(Words(found[0].replace("><", "> <")).text.split()) if found else ""
-
-
-def commit(daemon, *lines):
-    done = cli.noria(daemon, "configure", text="\n".join([*lines, "commit", ""]))
-    assert done.status == 0, done
 
 
 def add_olga(password="secret"):

@@ -1,30 +1,15 @@
 """The IPVS connection table of a network namespace: filling it, reading it, and its exchange."""
 
-import contextlib
-import ctypes
 import socket
 import struct
 
+from kit.hosts import entered
 from netconf import wait_for
 from vrrp import run
 
-CLONE_NEWNET = 0x40000000
 SYNC_GROUP = ("224.0.0.81", 8848)
 INACTIVE = 0x100
 PER_DATAGRAM, PER_BURST = 250, 2000
-
-
-@contextlib.contextmanager
-def entered(namespace):
-    """Sockets that this thread opens meanwhile belong to the named namespace."""
-    libc = ctypes.CDLL(None)
-    with open("/proc/thread-self/ns/net", "rb") as here, \
-            open(f"/run/netns/{namespace}", "rb") as there:
-        assert libc.setns(there.fileno(), CLONE_NEWNET) == 0
-        try:
-            yield
-        finally:
-            assert libc.setns(here.fileno(), CLONE_NEWNET) == 0
 
 
 def read_lines(namespace, name):

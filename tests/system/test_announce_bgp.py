@@ -10,8 +10,8 @@ import pytest
 
 from cli import follow_advice
 from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, manual, recipe_of,
-                  set_reachable, shell, warnings_of_move)
-from group import wait_until_whole
+                  set_reachable, warnings_of_move)
+from kit.nodes import wait_until_whole
 from manual import real_server_commands
 from netconf import wait_for
 
@@ -31,7 +31,7 @@ def fixture_site(tmp_path_factory):
         yield site
         for one in site.directors:  # a namespace may linger, and would keep ip_vs loaded
             one.stop()
-            shell(one.node, "ipvsadm -C")
+            one.node.shell("ipvsadm -C")
 
 
 @pytest.mark.release
@@ -83,7 +83,7 @@ def test_announce_reaches_the_router_with_ipv6_and_not_by_an_old_configuration(s
              "set virtual-server six real-server [2001:db8::101]:80 forwarding-method dr\ncommit\n")
     site.wait_for_hops(alpha, bravo, address=SIX)
     bravo.stop()
-    shell(bravo.node, "ip -6 route flush table 110")  # as a boot does
+    bravo.node.shell("ip -6 route flush table 110")  # as a boot does
     alpha.wait_for_present()
     alpha.do("configure", text="delete virtual-server six\ncommit\n")
     seen = len(bravo.log())
@@ -149,7 +149,7 @@ def test_announce_leads_to_the_sorry_server_only_as_the_last_resort(site):
     set_reachable(bravo, False)
     site.wait_for_hops(alpha)
     set_reachable(alpha, False)
-    wait_for(lambda: all("192.0.2.109" in shell(one.node, "ipvsadm -Ln") for one in site.directors),
+    wait_for(lambda: all("192.0.2.109" in one.node.shell("ipvsadm -Ln") for one in site.directors),
              "the sorry server", pause=1)
     site.wait_for_hops(alpha, bravo)
     assert count_lost(site.connect(10)) == 0
@@ -158,7 +158,7 @@ def test_announce_leads_to_the_sorry_server_only_as_the_last_resort(site):
     alpha.do("configure", text=f"delete {sorry}\ncommit\n")
     set_reachable(alpha, True)
     site.wait_for_hops(alpha, bravo)
-    wait_for(lambda: all(real in shell(one.node, "ipvsadm -Ln") for one in site.directors
+    wait_for(lambda: all(real in one.node.shell("ipvsadm -Ln") for one in site.directors
                          for real in REALS), "all real servers", pause=1)
 
 
@@ -230,5 +230,5 @@ def test_announce_works_with_frr(site):
     site.wait_for_hops(alpha)
     bravo.do("configure", text="delete virtual-server web bind-address\ncommit\n"
              "resume --director --force\n")
-    shell(bravo.node, f"ip route add local {ADDRESS} dev lo")
+    bravo.node.shell(f"ip route add local {ADDRESS} dev lo")
     site.wait_for_hops(bravo)

@@ -11,7 +11,8 @@ import yaml
 
 from daemon import SOURCE, make_user
 from group_sync import weight
-from kit.pairs import ADDRESS, director_network
+from kit.networks import Network
+from kit.nodes import ADDRESS
 from netconf import AGENT, BASE, wait_for
 from playbooks import CURRENT, PLAYBOOKS, ansible, fleet_player, host, play_of
 
@@ -52,7 +53,7 @@ def test_ansible_lint_finds_nothing(tmp_path):
 @pytest.fixture(name="machines")
 def fixture_machines(tmp_path):
     """Two nodes whose agents have never run, and have the shipped configuration."""
-    with director_network(tmp_path) as network:
+    with Network(tmp_path, client=True) as network:
         members = [network.add() for _ in range(2)]
         for member in members:
             group = re.search("<device-group.*", member.config.read_text())[0]

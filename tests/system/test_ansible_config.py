@@ -10,8 +10,9 @@ import pytest
 import yaml
 
 from daemon import SOURCE, make_user
-from group import fixture_group_factory, wait_until_whole  # noqa: F401 - a fixture
-from kit.ansible_modules import WEB, Node, fixture_node  # noqa: F401 (a fixture)
+from kit.ansible_modules import WEB, ManagedAgent, fixture_node  # noqa: F401 (a fixture)
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import wait_until_whole
 from netconf import AGENT, BASE, real, server, servers, wait_for
 from playbooks import PLAYBOOKS
 
@@ -343,7 +344,7 @@ def test_a_member_that_returns_during_a_wait_is_judged(group_factory, monkeypatc
     alpha, bravo = group_factory(2)
     bravo.stop()
     alpha.wait_for_present()
-    with Node(alpha).session() as session, pytest.raises(Unreachable, match="bravo"):
+    with ManagedAgent(alpha).session() as session, pytest.raises(Unreachable, match="bravo"):
         session.another("bravo")
     judged, watch = [], group.watch
 
@@ -353,6 +354,6 @@ def test_a_member_that_returns_during_a_wait_is_judged(group_factory, monkeypatc
         judged.append([member.name for member in members])
         return watch(members, *more)
     monkeypatch.setattr(group, "watch", watch_while_bravo_returns)
-    group.wait_for_status(Node(alpha).session, {
+    group.wait_for_status(ManagedAgent(alpha).session, {
         "status": "critical", "settled": False, "hold": 0, "group": True, "timeout": 300})
     assert (judged[0], judged[-1]) == (["lb1"], ["lb1", "bravo"])

@@ -2,17 +2,19 @@
 
 import json
 import shutil
+import socket
 
 import pytest
 import yaml
 
 import cli
-from group import fixture_group_factory  # noqa: F401 - a fixture
 from health import Listener
 from kit.ansible_fleet import SERVER, fixture_fleet  # noqa: F401 (a fixture)
-from kit.ansible_modules import WEB, Node, fixture_node  # noqa: F401 (a fixture)
+from kit.ansible_modules import WEB, ManagedAgent, fixture_node  # noqa: F401 (a fixture)
 from kit.ansible_traffic import (ADDRESSES, client, fixture_pair,  # noqa: F401 (fixtures)
-                                 fixture_play, python)
+                                 fixture_play)
+from kit.hosts import socket_in
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from netconf import wait_for
 from playbooks import calm_settings, fleet_player, host, play_of
 
@@ -120,7 +122,7 @@ def test_tags_are_configured_and_select_facts(fleet):
         mail, = node.gather({"virtual-server": ["mail"]})["virtual-server"]
         return mail["real-server"][0]["tag"]
 
-    node = Node(fleet.daemon)
+    node = ManagedAgent(fleet.daemon)
     node.settle(TAGGED)
     node.settle("virtual-server: {mail: {real-server: {10.0.0.1 25: {tag: [new]}}}}")
     assert sorted(tags()) == ["blue", "new"]
@@ -147,7 +149,7 @@ def test_a_deployment_warns_of_member_values(group_factory, monkeypatch):
                                        Terms(check=check)).get("warnings", [])
 
     monkeypatch.setenv("XDG_CACHE_HOME", cli.CACHE.name)
-    alpha = Node(group_factory(2)[0])
+    alpha = ManagedAgent(group_factory(2)[0])
     alpha.apply(WEB)
     alpha.apply("virtual-server: {web: {real-server: {10.0.0.1 80: {weight: 0}}}}", member="bravo")
     for state in ("replaced", "overridden"):
@@ -166,7 +168,7 @@ def test_a_deployment_warns_of_member_values(group_factory, monkeypatch):
 
 def test_a_refused_deployment_leaves_no_address_drained(fleet):
     """The host is the last server of six, and web loses its quorum without it."""
-    node, first, second = Node(fleet.daemon), Listener(), Listener(address="127.0.0.2")
+    node, first, second = ManagedAgent(fleet.daemon), Listener(), Listener(address="127.0.0.2")
     node.apply(f"""virtual-server:
     - {{name: web, address: "192.0.2.80:80", floating-address: true,
         real-server: ["127.0.0.1:{first.port}", "127.0.0.2:{second.port}"],
@@ -188,7 +190,7 @@ def test_a_refused_deployment_leaves_no_address_drained(fleet):
 @pytest.mark.kernel
 def test_a_deployment_takes_all_addresses_with_udp_and_a_replica(play, ipvs, tmp_path):
     """Web1 is the replica of db: nothing listens on its port 81."""
-    Node(play.daemon).apply("""virtual-server:
+    ManagedAgent(play.daemon).apply("""virtual-server:
     - {name: six, address: "[2001:db8::80]:80", floating-address: true,
        real-server: ["[2001:db8::11]:80", "[2001:db8::12]:80"]}
     - {name: dns, address: "192.0.2.80:53/udp", scheduler: rr,
@@ -196,8 +198,9 @@ def test_a_deployment_takes_all_addresses_with_udp_and_a_replica(play, ipvs, tmp
     - {name: db, address: "192.0.2.80:5432", real-server: ["198.51.100.11:81", "198.51.100.12:80"],
        health: {selects-role: true, delay-loop: 1s, retry: 0, check: [{name: leader, tcp: }]}}""")
     wait_for(lambda: "198.51.100.11:81" not in ipvs("-Sn") and "5432 -r" in ipvs("-Sn"), "the role")
-    assert python("client", "import socket\nfor _ in range(4): socket.socket(type=socket."
-                  "SOCK_DGRAM).sendto(b'?', ('192.0.2.80', 53))").wait() == 0
+    for _ in range(4):
+        with socket_in("client", socket.AF_INET, socket.SOCK_DGRAM) as sender:
+            assert sender.sendto(b"?", ("192.0.2.80", 53))
     assert "198.51.100.11:53" in ipvs("-Lnc")
     table = sorted(ipvs("-Sn").splitlines())
     play(rolling(tmp_path, f"ipvsadm -Sn >{tmp_path}/table", "lb1",
@@ -225,7 +228,7 @@ def test_a_deployment_cuts_a_connection_that_outlasts_the_drain(play, tmp_path):
 def test_a_team_deploys_on_a_group_with_its_own_rights(pair, tmp_path, names):
     """The team may change only web. Somebody else has taken out one port of the host."""
     alpha, bravo = pair
-    node, web1 = Node(alpha), ADDRESSES["web1"]
+    node, web1 = ManagedAgent(alpha), ADDRESSES["web1"]
     node.apply(f"""
 virtual-server:
 - {{name: web, real-server: {{{web1} 80: {{tag: web1}}, {web1} 81: {{tag: web1}}}}}}
@@ -245,4 +248,4 @@ netconf-server:
                  **names))
     meanwhile = (tmp_path / "table").read_text()
     assert ADDRESSES["web2"] in meanwhile and web1 not in meanwhile
-    assert held(Node(bravo), "reason") == {f"{web1}:81": "theirs"}
+    assert held(ManagedAgent(bravo), "reason") == {f"{web1}:81": "theirs"}

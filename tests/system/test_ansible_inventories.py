@@ -11,10 +11,10 @@ import pytest
 import yaml
 
 import cli
-import vrrp
 from daemon import AGENT, PERMIT_ADMIN, make_user
-from group import Namespaces, Network
-from kit.ansible_modules import Node
+from kit.ansible_modules import ManagedAgent
+from kit.hosts import Host
+from kit.networks import Network
 from netconf import wait_for
 from playbooks import CURRENT, ansible, calm_settings, fleet_player, host, play_of
 
@@ -41,18 +41,13 @@ def fixture_nodes(tmp_path, monkeypatch):
     """The pair alpha and bravo, and charlie, which is in no group."""
     monkeypatch.setenv("XDG_CACHE_HOME", cli.CACHE.name)
     users = f'<netconf-server xmlns="{AGENT}">{make_user(tmp_path)}</netconf-server>'
-    with Network(tmp_path) as network:
-        network.switch.ip("address add 192.0.2.200/24 dev switch0", "link set lo up")
+    with Network(tmp_path, client=True) as network:
+        network.switch.ip("link set lo up")
         nodes = network(2, configuration=PERMIT_ADMIN) + network(1, configuration=PERMIT_ADMIN)
         for node in nodes[::2]:
             with node.session() as session:
                 session.set(users)
-        try:
-            yield nodes
-        finally:
-            for node in nodes:
-                node.stop()
-                vrrp.Node(node.number, node).kill_keepalived()
+        yield nodes
 
 
 def inventory(folder, nodes, programs, prefix=None, **variables):
@@ -156,7 +151,7 @@ def test_what_clashes(nodes):
 
     web = "virtual-server: [{name: web, address: '192.0.2.80:80', %s}]"
     before = nodes[0].do("config")
-    with Node(nodes[0]).session() as session:
+    with ManagedAgent(nodes[0]).session() as session:
         root = schema.load(session)
         for state in ("merged", "replaced", "overridden"):
             assert not clashes(
@@ -183,7 +178,7 @@ def test_what_clashes(nodes):
 def test_a_group_is_built_through_a_bastion(nodes, tmp_path, programs):
     alpha, _, charlie = nodes
     with contextlib.ExitStack() as ends:
-        controller = Namespaces("controller")
+        controller = Host("controller")
         ends.callback(controller.end)
         alpha.switch.ip(f"link add way up type veth peer name eth0 netns {controller.holder.pid}",
                         "address add 203.0.113.1/24 dev way")
@@ -230,13 +225,13 @@ def test_rolling_runs_again_after_a_failed_deployment(daemon_factory, tmp_path, 
     (tmp_path / "tasks.yml").write_text(json.dumps([{"raw": f"touch {tmp_path}/ran"}]))
     with socket.create_server(("127.0.0.1", 0), backlog=4096) as first:
         port = first.getsockname()[1]
-        Node(daemon).apply(f"""virtual-server: [{{name: web, address: "192.0.2.80:80",
+        ManagedAgent(daemon).apply(f"""virtual-server: [{{name: web, address: "192.0.2.80:80",
             floating-address: true, real-server: {[f"127.0.0.{each}:{port}" for each in (1, 2, 3)]},
             health: {{delay-loop: 300ms, retry: 0, check: [{{name: port, tcp: }}]}}}}]""")
         wait_for(lambda: "127.0.0.3" in cli.noria(daemon, "alarms").out, "the fault")
         # Without a kernel, only a server that is forced down has drained.
-        Node(daemon).apply(f"virtual-server: {{web: {{real-server: {{127.0.0.2 {port}: "
-                           "{maintenance: {order: force-down}}}}}")
+        ManagedAgent(daemon).apply(f"virtual-server: {{web: {{real-server: {{127.0.0.2 {port}: "
+                                   "{maintenance: {order: force-down}}}}}")
         output = play(plays, rolling_timeout=1, status=2)
         assert (tmp_path / "ran").exists() and drained() == ["127.0.0.2"], output
         with serve(2):

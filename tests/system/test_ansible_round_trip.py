@@ -10,11 +10,10 @@ from contextlib import suppress
 import pytest
 
 import cli
-import vrrp
 from daemon import make_user
-from group import fixture_group_factory  # noqa: F401 - a fixture
 from kit.ansible_fleet import SERVER
-from kit.ansible_modules import WEB, Node, fixture_node  # noqa: F401 (a fixture)
+from kit.ansible_modules import WEB, ManagedAgent, fixture_node  # noqa: F401 (a fixture)
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 
 from plugins.plugin_utils import configuration, group, orders, schema, settings, ssh, tree, values
 from plugins.plugin_utils.change import Terms
@@ -109,11 +108,7 @@ def everything(node):
 
 @pytest.fixture(name="members")
 def fixture_members(group_factory):
-    members = group_factory(2)
-    yield members
-    for member in members:
-        member.stop()
-        vrrp.Node(member.number, member).kill_keepalived()
+    return group_factory(2)
 
 
 @pytest.mark.parametrize("seed", [1])
@@ -121,7 +116,7 @@ def test_what_was_gathered_is_written_back(members, tmp_path, monkeypatch, seed)
     monkeypatch.setenv("XDG_CACHE_HOME", cli.CACHE.name)
     dice = random.Random(seed)
     make_user(tmp_path)
-    alpha = Node(members[0])
+    alpha = ManagedAgent(members[0])
     alpha.apply(START % (tmp_path / "key.pub").read_text().strip())
     alpha.apply("virtual-server: {web: {real-server: {10.0.0.1 80: {weight: 9}, 10.0.0.2 80: }}}",
                 member="bravo")
@@ -136,7 +131,7 @@ def test_what_was_gathered_is_written_back(members, tmp_path, monkeypatch, seed)
                 held = tree.from_xml(root, parse(session.configuration("running", None))[0])
     assert len(everything(alpha)) > 200
     for member in members:
-        node = Node(member)
+        node = ManagedAgent(member)
         login = ssh.Login("127.0.0.1", 830, "ops", None, str(tmp_path / "key"), False,
                           shlex.join([*member.prefix, "socat", "-", "TCP:%h:%p,nodelay"]), None, 60)
         for session in (node.session(), Session(lambda: ssh.Channel(login), "ops")):

@@ -13,6 +13,7 @@ import yaml
 import manual
 from kit.ansible_traffic import (ADDRESSES, CLIENT, client, fixture_pair,  # noqa: F401 (fixtures)
                                  fixture_play)
+from kit.hosts import start_python
 from playbooks import PLAYBOOKS, fleet_player, host, play_of
 
 pytestmark = [pytest.mark.kernel,
@@ -74,9 +75,8 @@ def test_ansible_members_change_in_turn_and_no_request_fails(pair, tmp_path):
         "echo {{ inventory_hostname }} $({{ enter }} ip address show to 192.0.2.80) "
         f">>{tmp_path}/notes; sleep 3")}]))
     with contextlib.ExitStack() as ends, concurrent.futures.ThreadPoolExecutor() as pool:
-        clients = [ends.enter_context(subprocess.Popen(
-            [*alpha.switch.prefix, "/usr/bin/python3", "-Sc", CLIENT, str(requests)],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)) for requests in (1, 5, 9)]
+        clients = [ends.enter_context(start_python(alpha.switch, CLIENT, requests))
+                   for requests in (1, 5, 9)]
         answers = [pool.submit(each.stdout.read) for each in clients]
         try:
             play([play_of([], roles=["noria.noria.rolling"], serial=1)], rolling_tasks="note.yml")

@@ -8,6 +8,7 @@ import pytest
 
 from cli import NORIA, Terminal, advice_of, environment, follow_advice, noria
 from daemon import BUILD, SOURCE, YANG_DIRS
+from kit.commands import do
 from netconf import item, items
 
 CONFIGURATION = """\
@@ -24,12 +25,6 @@ def fixture_daemon(daemon_factory):
     done = noria(daemon, "configure", text=CONFIGURATION + "commit\n")
     assert done.status == 0, done.err
     return daemon
-
-
-def do(daemon, line, text=None):
-    done = noria(daemon, *line.split(), text=text)
-    assert done.status == 0, done.err
-    return done.out
 
 
 def test_cli_finds_a_virtual_server_by_its_address(daemon):
@@ -269,7 +264,7 @@ def test_cli_loads_sorted_json_and_a_byte_order_mark(daemon):
                  "\ufeff" + do(daemon, "config --candidate --xml --show-secrets"),
                  "\ufeff" + do(daemon, "config --candidate --show-secrets").replace("\n", "\r\n")):
         do(daemon, "discard")
-        do(daemon, "load --replace -", text)
+        do(daemon, "load --replace -", text=text)
         assert sorted(do(daemon, "config --candidate").split("\n")) == sorted(wanted.split("\n"))
 
 

@@ -7,21 +7,13 @@ import subprocess
 import pytest
 
 from cli import in_terminal, noria
+from kit.clients import Client
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.steering import act
 from kit.traffic import Traffic, fixture_network  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
 
 VIRTUAL, ELSEWHERE = "127.0.0.80", "192.0.2.80"
-
-# Some connections that nobody waits for.
-KNOCK = """
-import socket
-for _ in range(5):
-    with socket.socket() as client:
-        client.setblocking(False)
-        client.connect_ex(("192.0.2.80", 81))
-"""
 
 
 @pytest.fixture(name="listening")
@@ -127,8 +119,7 @@ def test_cli_diagnoses_the_way_of_packets(daemon_factory, network):
         subprocess.run(["sysctl", "-qw", "net.ipv4.ip_forward=0"], check=True)
         subprocess.run(["ip", "-n", "web1", "route", "del", "default"], check=True)
         session.set(servers(server("lost", real("198.51.100.11", 80), ELSEWHERE, 81)))
-        subprocess.run(["ip", "netns", "exec", "client", "/usr/bin/python3", "-c", KNOCK],
-                       check=True)
+        Client("client", "192.0.2.80", 81).knock(5)
         lost = wait_for(lambda: "no reply came back" in (done := noria(
             daemon, "diagnose", "lost")).out and done, "the kernel to have counted")
         assert lost.status == 2

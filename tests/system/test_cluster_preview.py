@@ -6,7 +6,7 @@ import pytest
 
 from cli import CACHE, Terminal, in_terminal, noria
 from cluster import Cluster, look
-from kit.ansible_modules import Node, Terms, configuration
+from kit.ansible_modules import ManagedAgent, Terms, configuration
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("pacemaker")
@@ -193,7 +193,7 @@ def test_the_check_mode_of_ansible_returns_the_preview(node, agent, monkeypatch)
     monkeypatch.setenv("XDG_CACHE_HOME", CACHE.name)
     do(agent, f"set cluster resource played {DUMMY}", "commit")
     node.run("crm_resource", "--wait")
-    with Node(agent).session() as session:
+    with ManagedAgent(agent).session() as session:
         result = configuration.apply(session, {"cluster": {"resource": ["played"]}}, "deleted",
                                      None, Terms(check=True))
     assert any(each["loss"] and "stop played" in each["text"]

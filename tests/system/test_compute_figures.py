@@ -1,12 +1,11 @@
 """A compute pool for managers: NORIA-MIB, metrics, the status page and Munin."""
 
-import contextlib
-import ctypes
 import re
 
 import pytest
 
 from compute import Pool, node
+from kit.hosts import entered
 from kit.metrics import scrape, settings
 from kit.snmp import NORIA, walk
 from munin import Node
@@ -18,19 +17,6 @@ pytestmark = pytest.mark.engine("Slurm")
 NODE, PARTITION = f"{NORIA}.11.2.1", f"{NORIA}.11.3.1"
 TRUE, FALSE = "1", "2"
 METRICS_PORT = 9110
-
-
-@contextlib.contextmanager
-def inside(machine):
-    """Have this process, and what it starts, in the network of a machine."""
-    setns = ctypes.CDLL(None).setns
-    with open("/proc/self/ns/net", "rb") as own, \
-            open(f"/proc/{machine.holder.pid}/ns/net", "rb") as other:
-        assert not setns(other.fileno(), 0)
-        try:
-            yield
-        finally:
-            assert not setns(own.fileno(), 0)
 
 
 def column(agent, table, number):
@@ -55,7 +41,7 @@ def test_managers_see_nodes_partitions_and_jobs(pool, daemon_factory, tmp_path):
     wait_for(lambda: node(agent, "n1")["cpus-allocated"] == "3", "the agent to see it")
     with agent.session() as session:
         session.set(settings(METRICS_PORT))
-    with inside(pool.head):
+    with entered(pool.head):
         assert column(agent, NODE, 2) == ["n1", "n2"]
         assert column(agent, NODE, 3) == ["mixed", "idle"]
         assert column(agent, NODE, 4) == ["new disk"]

@@ -3,9 +3,9 @@
 import pytest
 
 from deploy import expect, read, run, sorry, tags
-from group import Network
 from group_sync import in_sync
 from kit.daemons import configured
+from kit.networks import Network
 from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
                           install)
 from netconf import RpcError, real, server, servers

@@ -2,14 +2,12 @@
 
 import json
 import shlex
-import subprocess
 
 import pytest
 
-from group import Network
 from group_sync import in_sync
+from kit.networks import Network
 from netconf import wait_for
-from vrrp import Node
 
 SERVICE = """set virtual-server web address 192.0.2.80:80 real-server 192.0.2.99:0
 set vrrp instance web interface eth0 vrid 51 advertise-interval 200ms virtual-address 192.0.2.79
@@ -24,20 +22,14 @@ def fixture_pair(tmp_path_factory):
         members = network(2)
         in_sync(*members)
         for member in members:
-            shell(member, "cd /proc/sys/net/ipv4; echo 1 >ip_nonlocal_bind; echo 0 >ip_forward; "
-                          "echo 1 >conf/all/rp_filter; ip route add default via 192.0.2.254; "
-                          "ip route add unreachable 192.0.2.99")
+            member.node.shell("cd /proc/sys/net/ipv4; echo 1 >ip_nonlocal_bind; "
+                              "echo 0 >ip_forward; echo 1 >conf/all/rp_filter; "
+                              "ip route add default via 192.0.2.254; "
+                              "ip route add unreachable 192.0.2.99")
         members[0].do("configure", text=SERVICE + "commit\n")
-        wait_for(lambda: [Node(0, one).state() for one in members] == ["master", "backup"],
+        wait_for(lambda: [one.vrrp_state() for one in members] == ["master", "backup"],
                  "the election", pause=0.2)
         yield members
-        for member in members:
-            member.stop()
-            Node(member.number, member).kill_keepalived()
-
-
-def shell(member, commands):
-    subprocess.run([*member.node.prefix, "sh", "-ec", commands], check=True)
 
 
 def diagnose(member):
@@ -88,11 +80,7 @@ def test_a_new_address_is_advised_into_the_vrrp_instance_of_its_link(pair):
     alpha.do("configure", text="set virtual-server shop address 192.0.2.81:80\ncommit\n")
     lines = json.loads(alpha.noria("diagnose", "shop", "--json").out)
     follow(alpha, next(line for line in lines if line["looked-at"] == "192.0.2.81"))
-
-    def holds(member):
-        return subprocess.check_output([*member.node.prefix, "ip", "addr", "show", "to",
-                                        "192.0.2.81"])
-    wait_for(lambda: holds(alpha) and not holds(bravo), "the master to have it")
+    wait_for(lambda: alpha.holds("192.0.2.81") and not bravo.holds("192.0.2.81"), "the master")
     assert "virtual-address 192.0.2.81" in bravo.do("config", "vrrp")
     alpha.do("configure", text="delete virtual-server shop\ncommit\n")
 

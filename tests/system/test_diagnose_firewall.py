@@ -14,9 +14,9 @@ import manual
 from cli import noria
 from daemon import Daemon
 from firewall import OF_A_PAIR, firewall_line, reaches
+from kit.hosts import entered
 from netconf import real, server, servers
-from nftables import TCP, has_nftables, inside, ip, nft, open_socket, reset
-from vrrp import Node
+from nftables import TCP, has_nftables, ip, nft, open_socket, reset
 
 DIRECTOR, CLIENT = f"director-{os.getpid()}", f"client-{os.getpid()}"
 ENDS = {"four": ("192.0.2.9", "192.0.2.80"), "six": ("2001:db8::9", "2001:db8::80")}
@@ -54,7 +54,7 @@ def table(rules, hook="input", more=""):
 
 
 def diagnose(agent, name):
-    with inside(DIRECTOR):
+    with entered(DIRECTOR):
         return firewall_line(agent, name)
 
 
@@ -101,7 +101,7 @@ def test_rules_of_nft(agent, rules, more, four, six):
 
 def iptables(name, lines):
     nft("flush ruleset", DIRECTOR)
-    with inside(DIRECTOR):
+    with entered(DIRECTOR):
         subprocess.run(["iptables-nft-restore"], input=f"*{name}\n{lines}\nCOMMIT\n", text=True,
                        check=True)
 
@@ -162,7 +162,7 @@ def fixture_paired(agent):
     assert done.status == 0, done.err
     yield agent
     noria(agent, "configure", text="delete vrrp\ndelete directors\ncommit\n")
-    Node(0, agent).kill_keepalived()
+    agent.kill_keepalived()
 
 
 @pytest.mark.parametrize("rules, passed", [

@@ -10,8 +10,9 @@ import pytest
 from cli import noria
 from daemon import Daemon
 from firewall import diagnosis
+from kit.hosts import entered
 from netconf import real, server, servers
-from nftables import has_nftables, inside, ip, nft
+from nftables import has_nftables, ip, nft
 from sync_table import INACTIVE, fill_table, make_entry
 
 DIRECTOR = f"system-{os.getpid()}"
@@ -26,7 +27,7 @@ def director(folder, **options):
         ip("link set lo up\nlink add eth0 up type veth peer name eth1\nlink set eth1 up\n"
            "address add 192.0.2.80/24 dev eth0\naddress add 2001:db8::80/64 dev eth0 nodad",
            DIRECTOR)
-        stack.enter_context(inside(DIRECTOR))
+        stack.enter_context(entered(DIRECTOR))
         agent = Daemon(folder, **options).start()
         stack.callback(agent.stop)
         with agent.session() as session:

@@ -11,10 +11,10 @@ import pytest
 
 import manual
 from daemon import SOURCE
-from group import Member, Network
+from kit.networks import Network
+from kit.nodes import Member
 from kit.ssh import keygen
 from netconf import wait_for
-from vrrp import Node
 
 PAGE = "docs/pair-by-netconf.md"
 HOSTS = "127.0.0.1 localhost switch\n192.0.2.11 alpha\n192.0.2.12 bravo\n"
@@ -85,8 +85,6 @@ def fixture_site(tmp_path):
         for number, name in (11, "alpha"), (12, "bravo"):
             member = Member(tmp_path / name, number, network.switch, name)
             network.members.append(member)
-            ends.callback(Node(number, member).kill_keepalived)
-            ends.callback(member.stop)
             patient = member.config.read_text().partition("</netconf-server>")[2]
             member.config.write_text((SOURCE / "dist" / "noria.xml").read_text().replace(
                 "</netconf-server>", f"{reader.user}</netconf-server>{patient}"))

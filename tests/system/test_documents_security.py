@@ -10,7 +10,8 @@ import subprocess
 import pytest
 
 from daemon import SANITIZED, SOURCE
-from kit.pairs import ADDRESS, directors, instance
+from kit.nodes import ADDRESS
+from kit.pairs import directors, instance
 from netconf import stays, wait_for
 from processes import status_of
 

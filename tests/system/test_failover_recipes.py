@@ -5,12 +5,11 @@ import re
 
 import pytest
 
-from bridge_hosts import REAL
 from cli import noria
-from kit.failover import (KEEPING, commit, fixture_ask, host, inside,  # noqa: F401 (a fixture)
+from kit.failover import (KEEPING, commit, fixture_client, host, inside,  # noqa: F401 (a fixture)
                           runs_daemon, serving, wait_for_master)
 from kit.pairs import directors, instance as preferring_alpha
-from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
+from kit.vrrp_nodes import REAL, fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import real, server, servers, stays, wait_for
 from vrrp import ADDRESS, instance, run, vrrp
 
@@ -60,7 +59,7 @@ def test_failover_advice_fits_the_instance(nodes):
         assert not diagnose(node, "synchronisation")
 
 
-def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, ask):
+def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, client):
     with host(bridge, "real", REAL) as name, serving(name):
         first, second = make_pair(nodes, REAL)
         commit(first, KEEPING, BEGINS_AS_MASTER)
@@ -74,10 +73,10 @@ def test_failover_keeps_connections_when_a_director_comes_back(nodes, bridge, as
             "ipvsadm --stop-daemon master; ipvsadm --stop-daemon backup || true")
         wait_for(lambda: second.holds() and runs_daemon(second, "master"), "the take-over",
                  pause=0.5)
-        assert ask("connect 30") == 8
+        assert client.keep_busy() == 8
         first.daemon.start()
         wait_for_master(first, second)
-        assert ask("count") == ask("count") == 8
+        assert client.count() == client.count() == 8
 
 
 def sync_daemons(node):
@@ -154,10 +153,11 @@ def wait_for_weights(node, wanted):
     wait_for(lambda: weights(node) == wanted, f"the weights {wanted} on {node.name}", pause=0.2)
 
 
-def move_there_and_back(first, second, ask):
+def move_there_and_back(first, second, client):
     """Both nodes are real servers, and the first is master. Eight connections survive each move."""
     wait_for_weights(second, {11: 0, 12: 1})
-    assert ask("connect 30") == ask("pause 0.05") == 8
+    client.pause = 0.05
+    assert client.keep_busy() == client.count() == 8
     wait_for(lambda: run(*inside(second), "ipvsadm", "-Lnc").count("ESTABLISHED") == 8,
              "the synchronisation", pause=0.5)
     for command, master, backup, own in (("fail-over", second, first, {11: 1, 12: 0}),
@@ -166,29 +166,29 @@ def move_there_and_back(first, second, ask):
                      *["until-resume"] * (command == "fail-over")).status == 0
         wait_for_weights(master, {11: 1, 12: 1})
         wait_for_weights(backup, own)
-        assert ask("count") == ask("count") == 8
+        assert client.count() == client.count() == 8
 
 
 @pytest.mark.release
-def test_failover_keeps_connections_where_directors_are_real_servers(nodes, ask):
+def test_failover_keeps_connections_where_directors_are_real_servers(nodes, client):
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
     with serving(first.name), serving(second.name):
         commit(first, DAEMONS)
         commit(second, DAEMONS, "set director main parameters backup-only true\n")
         follow_advice(second, "backup-only")
         assert not diagnose(first, "backup-only") + diagnose(second, "backup-only")
-        move_there_and_back(first, second, ask)
+        move_there_and_back(first, second, client)
 
         first.daemon.kill()  # its kernel and its real server go on
         first.kill_keepalived()
         # The VRRP process may have removed the address when its parent ended.
         run(*inside(first), "ip", "addr", "flush", "dev", "eth0", "to", ADDRESS)
         wait_for_weights(second, {11: 1, 12: 1})
-        assert ask("count") == ask("count") == 8
+        assert client.count() == client.count() == 8
 
 
 @pytest.mark.release
-def test_failover_keeps_connections_where_directors_are_ends_of_tunnels(nodes, ask):
+def test_failover_keeps_connections_where_directors_are_ends_of_tunnels(nodes, client):
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12", method="tun")
     for node in (first, second):
         run(*inside(node), "sh", "-ec", "modprobe ipip || true; ip link set tunl0 up; "
@@ -197,7 +197,7 @@ def test_failover_keeps_connections_where_directors_are_ends_of_tunnels(nodes, a
     wait_for(lambda: runs_daemon(first, "master") and runs_daemon(second, "backup"),
              "the sync daemons", pause=0.2)
     with serving(first.name, "tunl0"), serving(second.name, "tunl0"):
-        move_there_and_back(first, second, ask)
+        move_there_and_back(first, second, client)
 
 
 def web_on_nodes(method, network="10.9.0."):
@@ -263,7 +263,7 @@ def test_failover_master_of_a_shared_address_is_no_backup(backup):
 def test_failover_backup_is_ready_only_with_its_service_in_the_kernel(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo):
         def ipvsadm(*words):
-            return run(*bravo.node.prefix, "ipvsadm", *words)
+            return bravo.node.run("ipvsadm", *words)
 
         alpha.commit("set director main reconciliation mode report",
                      "set virtual-server web address 192.0.2.100:80 forwarding-method dr",
@@ -278,7 +278,7 @@ def test_failover_backup_is_ready_only_with_its_service_in_the_kernel(tmp_path):
         assert "The kernel's table lacks the virtual server" in bravo.noria().out
 
 
-def test_failover_backup_serves_what_the_master_sends(nodes, ask):
+def test_failover_backup_serves_what_the_master_sends(nodes, client):
     """The backup alone has taken its own real server out, and a restart changes nothing."""
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
     with serving(first.name), serving(second.name):
@@ -290,7 +290,7 @@ def test_failover_backup_serves_what_the_master_sends(nodes, ask):
             wait_for(lambda node=node: noria(node.daemon).status == 0, "a well node", pause=0.5)
             assert "drift" not in node.daemon.log()
         assert noria(second.daemon, "drain", "web", "10.9.0.12:80").status == 0
-        assert ask("connect 30") == 8
+        assert client.keep_busy() == 8
         assert noria(second.daemon, "drain", "--force", "web", "10.9.0.11:80").status == 0
         assert "no-real-server" in noria(second.daemon).out
 

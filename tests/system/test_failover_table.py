@@ -5,15 +5,15 @@ import struct
 
 import pytest
 
-from bridge_hosts import REAL
 from cli import noria
 from kit.connection_sync import (ADDRESS6, CLIENT, INSTANCE, OTHER, WEB,  # noqa: F401 (a fixture)
                                  fixture_waiting, read_counters)
 from kit.failover import KEEPING, commit, host, inside, runs_daemon
-from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
+from kit.hosts import entered
+from kit.vrrp_nodes import REAL, fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
-from sync_table import (INACTIVE, SYNC_GROUP, count_connections, entered, fill_table,
-                        list_connections, make_entry, peer_answers)
+from sync_table import (INACTIVE, SYNC_GROUP, count_connections, fill_table, list_connections,
+                        make_entry, peer_answers)
 from vrrp import ADDRESS, run
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("keepalived")]

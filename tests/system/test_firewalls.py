@@ -16,7 +16,7 @@ from cli import follow_advice
 from daemon import Daemon
 from director import director, directors
 from firewall import OF_A_GROUP, OF_A_PAIR, Clients, diagnosis, firewall_line, list_closed, reaches
-from group import wait_until_whole
+from kit.nodes import wait_until_whole
 from netconf import servers, stays, wait_for
 from nftables import TCP, V4, ip, nft, virtual
 

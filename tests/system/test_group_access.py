@@ -1,9 +1,9 @@
 """Access rules and secrets in the lists of 'conflicts', 'sync' and 'join'."""
 
 from daemon import AGENT, nacm
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import SERVERS, SYNC, edit, obey, server
-from kit.device_groups import apart, configure, on_node
+from kit.device_groups import apart
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 
 SECRET = "s3cret" * 5
 RULES = nacm("<group><name>staff</name><user-name>lab</user-name></group>", f"""
@@ -14,7 +14,7 @@ RULES = nacm("<group><name>staff</name><user-name>lab</user-name></group>", f"""
 
 
 def reply_to(member, user, operation):
-    return on_node(member, "/usr/bin/python3", "-c", f"""
+    return member.node.run("/usr/bin/python3", "-c", f"""
 from ncclient import manager, xml_
 with manager.connect(host="127.0.0.1", username="{user}", password="apple", hostkey_verify=False,
                      look_for_keys=False, allow_agent=False) as session:
@@ -28,13 +28,13 @@ def changes(number):
 
 def test_group_lists_keep_secrets_and_follow_access_rules(group_factory):
     alpha, bravo = pair = group_factory(2, joined=False)
-    hashed = on_node(alpha, "openssl", "passwd", "-6", "apple").strip()
+    hashed = alpha.node.run("openssl", "passwd", "-6", "apple").strip()
     users = "".join(f"<user><name>{name}</name><password>{hashed}</password></user>"
                     for name in ("admin", "lab"))
     for member in pair:
         assert "<ok/>" in edit(member, server("payroll", 1) + server("shop", 2) + RULES +
                                f'<netconf-server xmlns="{AGENT}">{users}</netconf-server>')
-        configure(member, *changes(member.number))
+        member.commit(*changes(member.number))
     joined = bravo.join(alpha, "--take-group")
     conflicts = apart(pair, changes(3), changes(4))
     sync = f'<sync-from xmlns="{SYNC}"><member>bravo</member><dry-run>true</dry-run></sync-from>'

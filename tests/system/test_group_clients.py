@@ -6,8 +6,8 @@ import shutil
 import pytest
 
 from daemon import AGENT, PERMIT_ADMIN, make_user
-from group import Network
-from group_sync import SYNC, edit, in_sync, item, running, server, servers, weight
+from group_sync import SYNC, edit, item, running, server, servers, weight
+from kit.pairs import shared_members
 from kit.snmp import REAL, run
 from netconf import wait_for
 from playbooks import fleet_player, host, player
@@ -18,12 +18,7 @@ SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1
         "</community></snmp-agent>")
 
 
-@pytest.fixture(name="pair", scope="module")
-def fixture_pair(tmp_path_factory):
-    with Network(tmp_path_factory.mktemp("clients")) as network:
-        members = network(2, configuration=SNMP + PERMIT_ADMIN)
-        in_sync(*members)
-        yield members
+fixture_pair = shared_members(configuration=SNMP + PERMIT_ADMIN)
 
 
 def snmp(member, tool, *arguments):

@@ -6,9 +6,9 @@ import re
 import pytest
 
 from cli import advice_of, follow_advice
-from group import Network
 from group_sync import (call, commit, edit, in_sync, item, items, running, server, servers, state,
                         sync_status, weight)
+from kit.pairs import shared_members
 from netconf import wait_for
 
 pytestmark = [pytest.mark.sanitized, pytest.mark.engine("device group")]
@@ -16,12 +16,7 @@ pytestmark = [pytest.mark.sanitized, pytest.mark.engine("device group")]
 REVISION = '<agent xmlns="urn:noria:yang:noria-agent"><revision/></agent>'
 
 
-@pytest.fixture(scope="module", name="trio")
-def fixture_trio(tmp_path_factory):
-    with Network(tmp_path_factory.mktemp("trio")) as network:
-        members = network(3)
-        in_sync(*members)
-        yield members
+fixture_trio = shared_members("trio", 3)
 
 
 def test_a_group_commit_holds_on_all_members_when_it_is_answered(trio):

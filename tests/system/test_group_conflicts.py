@@ -6,9 +6,10 @@ import shlex
 import pytest
 
 import cli
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import edit, in_sync, item, items, running, servers, sync_status, weight
-from kit.device_groups import apart, configure, fixture_shared_vrrp_pair  # noqa: F401 (a fixture)
+from kit.device_groups import apart
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.pairs import fixture_shared_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("device group")
@@ -33,11 +34,11 @@ def follow_advice(member, shown):
 
 def test_an_entry_of_a_group_stays_or_goes_with_its_rows(pair):
     alpha, bravo = pair
-    configure(alpha, f"set virtual-server kept address 203.0.113.1 port 80 {FIRST}",
-              "set --member bravo virtual-server kept port 8080",
-              f"set --member bravo virtual-server kept {FIRST}",
-              "set virtual-server gone address 203.0.113.2 port 80",
-              f"set virtual-server part address 203.0.113.3 port 80 {FIRST}")
+    alpha.commit(f"set virtual-server kept address 203.0.113.1 port 80 {FIRST}",
+                 "set --member bravo virtual-server kept port 8080",
+                 f"set --member bravo virtual-server kept {FIRST}",
+                 "set virtual-server gone address 203.0.113.2 port 80",
+                 f"set virtual-server part address 203.0.113.3 port 80 {FIRST}")
     shown = apart(pair, ["delete virtual-server kept", "delete virtual-server gone",
                          f"delete virtual-server part {FIRST}"],
                   ["set virtual-server kept scheduler lc",
@@ -59,7 +60,7 @@ def test_an_entry_of_a_group_stays_or_goes_with_its_rows(pair):
 def test_each_conflict_of_a_group_is_shown_and_decided_by_itself(pair):
     alpha, bravo = pair
     web, api = "virtual-server web", "virtual-server api"
-    configure(alpha, f"set {web} address 203.0.113.4 port 80 {FIRST}", f"set {web} {SECOND}")
+    alpha.commit(f"set {web} address 203.0.113.4 port 80 {FIRST}", f"set {web} {SECOND}")
     shown = apart(pair, [f"set {web} scheduler rr", f"set {web} {FIRST} weight 2",
                          f"set {web} {SECOND} weight 50", f"set {web} description shop",
                          f"set --member bravo {web} port 81",
@@ -103,7 +104,7 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
     def answer(terminal, word):
         terminal.type(word + "\n")
         return terminal.end()
-    configure(alpha, *(f"set null item {name}" for name in ("seen", "late")))
+    alpha.commit(*(f"set null item {name}" for name in ("seen", "late")))
     merges = {member.name: member.log().count("merged with") for member in pair}
     apart(pair, ["set null item seen value 1"], ["set null item seen value 2"])
     assert not resolve(bravo, "alpha")
@@ -114,7 +115,7 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
           ["set null item seen value b"])
     terminal = ask()
     assert "alpha: a" in terminal.read() and "late value: alpha a (planned)" in terminal.read()
-    configure(bravo, "set null item late value b")
+    bravo.commit("set null item late value b")
     refused = answer(terminal, "y")
     assert refused.status == 1 and "The conflicts have changed" in refused.out
     wait_for(lambda: sync_status(bravo).findtext("conflicts") == "2", "the new list", pause=0.2)
@@ -134,7 +135,7 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
     assert "are merged" in answer(ask(), "y").out
     assert all("value a" in bravo.do("config", "null", "item", name) for name in ("seen", "late"))
     assert re.search(r"\broot\b.*\bmerge\b", merger.do("history"))
-    configure(alpha, "delete null item seen", "delete null item late")
+    alpha.commit("delete null item seen", "delete null item late")
 
 
 def test_long_lists_of_a_group_leave_nothing_out(group_factory):
@@ -168,8 +169,8 @@ def test_long_lists_of_a_group_leave_nothing_out(group_factory):
 
 def test_an_invalid_merge_of_a_group_costs_only_the_settings_at_fault(pair):
     alpha, bravo = pair
-    configure(alpha, f"set virtual-server moved address 203.0.113.7 port 80 {FIRST}",
-              "set virtual-server own address 203.0.113.9 port 80")
+    alpha.commit(f"set virtual-server moved address 203.0.113.7 port 80 {FIRST}",
+                 "set virtual-server own address 203.0.113.9 port 80")
     shown = apart(pair, ["set virtual-server one address 203.0.113.8 port 80",
                          "set virtual-server two address 203.0.113.9 port 90"],
                   ["set virtual-server moved address 203.0.113.8",
@@ -196,8 +197,8 @@ def test_changes_that_each_other_member_of_a_group_refuses_are_conflicts(pair):
 
 def test_rules_between_entries_hold_for_a_member_of_a_group_that_is_away(pair):
     alpha, bravo = pair
-    configure(alpha, "set virtual-server main address 203.0.113.10 port 80",
-              "set --member bravo virtual-server main port 8080")
+    alpha.commit("set virtual-server main address 203.0.113.10 port 80",
+                 "set --member bravo virtual-server main port 8080")
     bravo.stop()
     alpha.do("set", "virtual-server", "alt", "address", "203.0.113.10:8080")
     for command in ("validate", "commit"):
@@ -214,7 +215,7 @@ def test_rules_between_entries_hold_for_a_member_of_a_group_that_is_away(pair):
 def test_a_merge_of_a_group_keeps_the_rules_of_vrrp_within_and_between_members(pair):
     alpha, bravo = pair
     new = "set vrrp instance {} interface eth0 vrid {} virtual-address 10.9.0.{}/24".format
-    configure(alpha, new("both", 59, 2))
+    alpha.commit(new("both", 59, 2))
     shown = apart(pair, [new("shop", 60, 1), "set --member alpha vrrp instance both priority 255"],
                   [new("mail", 61, 1), "set --member bravo vrrp instance both priority 255"])
     assert headings(shown) == [f"vrrp instance {name}" for name in (

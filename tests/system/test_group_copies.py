@@ -6,10 +6,12 @@ import shutil
 
 import pytest
 
-from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import in_sync, running, servers
-from kit.device_groups import alarm, no_alarm, on_node, refusal
+from kit.device_groups import alarm, no_alarm
 from kit.group_orders import WEB
+from kit.networks import Network, fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import GROUP, wait_until_whole
+from kit.pairs import refusal
 from netconf import wait_for
 
 
@@ -17,7 +19,7 @@ def follow(member, text, begin="noria"):
     """Run each advised command that begins so, as it is printed. Returns the output."""
     commands = [shlex.split(each) for each in re.findall(rf"'({begin}\b[^']*)'", text)]
     assert commands, text
-    return "".join(member.do(*words[1:]) if words[0] == "noria" else on_node(member, *words)
+    return "".join(member.do(*words[1:]) if words[0] == "noria" else member.node.run(*words)
                    for words in commands)
 
 
@@ -217,7 +219,7 @@ def test_group_refusal_of_a_commit_names_what_ends_a_local_confirmed_commit(pair
 
 def test_group_clone_stays_out_and_leaves_alone(network, pair):
     clone = copy_of(pair[1], network)
-    on_node(clone, "sysctl", "net.ipv4.ip_nonlocal_bind=1")
+    clone.node.run("sysctl", "net.ipv4.ip_nonlocal_bind=1")
     text = alarm(clone.start(), "group-transport-down")
     assert "copy of bravo" in text and "nothing more to do" in follow(clone, text)
     assert f"{clone.name} is in the group" in clone.do("group", "invite")
@@ -242,7 +244,7 @@ def test_group_member_on_another_machine_waits_for_a_word(group_factory):
 
 
 def mac_of(member):
-    return on_node(member, "ip", "-brief", "link", "show", "eth0").split()[2]
+    return member.node.run("ip", "-brief", "link", "show", "eth0").split()[2]
 
 
 @pytest.mark.parametrize("prefix", ["192.0.2.", "2001:db8::"])
@@ -302,17 +304,17 @@ def test_group_renamed_member_keeps_its_values(pair):
     alpha, bravo = pair
     alpha.do("set", "--member", "bravo", "virtual-server", "web", "description", "of-bravo")
     alpha.do("commit")
-    on_node(bravo, "hostname", "zulu")
+    bravo.node.run("hostname", "zulu")
     assert "set-hostname bravo" in alarm(bravo.restart(), "group-member-renamed")
     in_sync(alpha, bravo)
     assert servers(bravo)["web"].findtext("description") == "of-bravo"
-    on_node(bravo, "hostname", "bravo")
+    bravo.node.run("hostname", "bravo")
     no_alarm(bravo, "group-member-renamed")
 
 
 def test_group_member_takes_a_new_name_and_address_by_a_new_join(group_factory):
     alpha, bravo = group_factory(2)
-    on_node(bravo, "hostname", "zulu")
+    bravo.node.run("hostname", "zulu")
     bravo.restart()
     bravo.node.ip(f"address delete {bravo.address}/24 dev eth0",
                   "address add 192.0.2.99/24 dev eth0")
@@ -376,7 +378,7 @@ def test_group_join_gives_no_member_an_address_of_the_node_that_all_take(group_f
 
 def test_group_member_serves_only_its_own_users(pair):
     alpha, bravo = pair
-    hashed = on_node(alpha, "openssl", "passwd", "-6", "apple").strip()
+    hashed = alpha.node.run("openssl", "passwd", "-6", "apple").strip()
     alpha.do("set", "netconf-server", "user", "lab", "password", hashed)
     alpha.do("set", "--member", "bravo", "netconf-server", "user", "lab")
     alpha.do("commit")
@@ -389,10 +391,10 @@ with manager.connect(host="127.0.0.1", username="lab", password="apple", hostkey
             '<forward-session xmlns="{GROUP}"><member>alpha</member></forward-session>')))
     except operations.RPCError as error:
         print(error.tag, error.message)"""
-    said = on_node(bravo, "/usr/bin/python3", "-c", client)
+    said = bravo.node.run("/usr/bin/python3", "-c", client)
     assert "access-denied The member alpha has no user lab" in said
     follow(bravo, said)
-    assert "session-id" in on_node(bravo, "/usr/bin/python3", "-c", client)
+    assert "session-id" in bravo.node.run("/usr/bin/python3", "-c", client)
 
 
 @pytest.mark.parametrize("prefix", ["192.0.2.", "2001:db8::"])

@@ -2,11 +2,10 @@
 
 import pytest
 
-from ecmp import REALS, Site, shell
-from group import wait_until_whole
+from ecmp import REALS, Site
+from kit.nodes import wait_until_whole
 from netconf import stays, wait_for
 from verdict import Verdict
-from vrrp import Node
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -26,13 +25,10 @@ def fixture_site(tmp_path_factory):
         site.reals[0].ip(f"address add {SHARED}/32 dev lo")
         bravo.join(alpha)
         alpha.do("configure", text=WEB)
-        wait_for(lambda: [Node(one.number, one).state() for one in site.directors]
+        wait_for(lambda: [one.vrrp_state() for one in site.directors]
                  == ["backup", "master"], "the master")
-        shell(site.router, "ip neigh flush all")
+        site.router.shell("ip neigh flush all")
         yield site
-        for one in site.directors:
-            one.stop()
-            Node(one.number, one).kill_keepalived()
 
 
 def progress(member, host=False):
@@ -73,11 +69,11 @@ def test_group_drain_of_a_standby_ends_with_the_masters(site):
     alpha, _ = site.directors
     detour = f"ip route %s {SHARED}/32 via {alpha.address}"
     alpha.node.ip(f"address add {SHARED}/32 dev lo")
-    shell(site.router, detour % "add")
+    site.router.shell(detour % "add")
     copy, = site.connect(1, SHARED)
-    shell(site.router, detour % "delete")
+    site.router.shell(detour % "delete")
     alpha.node.ip(f"address delete {SHARED}/32 dev lo")
-    shell(site.router, "ip neigh flush all")
+    site.router.shell("ip neigh flush all")
     done = alpha.noria("drain", "web", REAL, "--timeout", "10s", "--wait")
     copy.close()
     alpha.do("resume", "web", REAL)
@@ -105,7 +101,7 @@ def test_group_drain_waits_for_a_standby_that_serves_another_address(site):
              f"real-server {REAL}:80\ncommit\n")
     for node in (alpha.node, site.reals[0]):
         node.ip(f"address add {routed}/32 dev lo")
-    shell(site.router, f"ip route add {routed}/32 via {alpha.address}")
+    site.router.shell(f"ip route add {routed}/32 via {alpha.address}")
     held, = site.connect(1, routed)
     alpha.do("drain", "--host", REAL)
     waits = (False, 1, ["alpha"], [])
@@ -123,7 +119,7 @@ def test_group_drain_waits_for_an_unheard_member_only_while_that_serves(site):
     alpha.wait_for_present()
     assert alpha.noria("drain", "web", REAL, "--wait").status == 1
     assert progress(alpha) == (False, 0, [], ["bravo"])
-    Node(bravo.number, bravo).kill_keepalived()
+    bravo.kill_keepalived()
     wait_for(lambda: progress(alpha) == (True, 0, [], ["bravo"]), "the fail-over")
     bravo.start()
     wait_until_whole(alpha, bravo)

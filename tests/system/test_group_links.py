@@ -9,10 +9,11 @@ import subprocess
 
 import pytest
 
-from group import GROUP, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import call, in_sync
 from kit.device_groups import FIRST, SECOND, links
-from kit.pairs import ADDRESS, directors, instance
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import ADDRESS, GROUP, wait_until_whole
+from kit.pairs import directors, instance, refusal
 from kit.upgrades import history, meanwhile, request_until
 from netconf import wait_for
 
@@ -23,12 +24,6 @@ def add(*addresses):
 
 def remove(number):
     return ["group", "link", "remove", str(number)]
-
-
-def refusal(member, words, status=1):
-    done = member.noria(*words)
-    assert done.status == status, done
-    return " ".join(done.err.split())
 
 
 def ports(member):
@@ -94,23 +89,23 @@ def test_a_pair_grows_and_is_renumbered_while_it_serves(tmp_path):
 def test_a_link_that_does_not_work_is_refused(pair):
     alpha, bravo = pair
     assert "On bravo: No interface has the address 198.51.100.9" in refusal(
-        alpha, add(SECOND[0], "198.51.100.9"))
-    assert "name that of bravo" in refusal(alpha, add(SECOND[0]))
-    assert "only link" in refusal(alpha, remove(0))
-    assert "NAME=ADDRESS" in refusal(alpha, ["group", "link", "add", "alpha"], 3)
+        alpha, *add(SECOND[0], "198.51.100.9"))
+    assert "name that of bravo" in refusal(alpha, *add(SECOND[0]))
+    assert "only link" in refusal(alpha, *remove(0))
+    assert "NAME=ADDRESS" in refusal(alpha, "group", "link", "add", "alpha", status=3)
     alpha.node.ip("neigh replace 198.51.100.2 lladdr 02:00:00:00:00:99 dev eth1")
-    assert "Link 1 was not added." in refusal(alpha, add(*SECOND))
+    assert "Link 1 was not added." in refusal(alpha, *add(*SECOND))
     agree(pair, {0: FIRST})
     alpha.node.ip("neigh del 198.51.100.2 dev eth1")
     for _ in range(2):
         bravo.do(*add(*SECOND))
     bravo.cut(1)
-    assert "nor on another link that would remain" in refusal(alpha, remove(0))
+    assert "nor on another link that would remain" in refusal(alpha, *remove(0))
     alpha.do(*remove(1))
     agree(pair, {0: FIRST})
     bravo.stop()
     alpha.wait_for_present()
-    assert "Away: bravo" in refusal(alpha, add(*SECOND))
+    assert "Away: bravo" in refusal(alpha, *add(*SECOND))
 
 
 def interrupt(origin, victim, words, sign):
@@ -163,17 +158,17 @@ def test_a_member_that_has_not_stored_a_change_takes_it_when_it_returns(pair):
 def test_a_bad_mtu_a_taken_port_and_a_hung_member_change_nothing(pair):
     alpha, bravo = pair
     alpha.node.ip("link set eth1 mtu 9000")
-    assert "loses large packets from alpha" in refusal(alpha, add(*SECOND))
+    assert "loses large packets from alpha" in refusal(alpha, *add(*SECOND))
     alpha.node.ip("link set eth1 mtu 1500")
     holder = ("import socket; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('', 5416)); "
               "print(flush=True); input()")
     with subprocess.Popen([*bravo.node.prefix, "/usr/bin/python3", "-c", holder], text=True,
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         process.stdout.readline()
-        assert "On bravo: UDP port 5416 of 198.51.100.2 is taken" in refusal(alpha, add(*SECOND))
+        assert "On bravo: UDP port 5416 of 198.51.100.2 is taken" in refusal(alpha, *add(*SECOND))
         process.communicate("\n")
     with bravo.hanging():
-        assert re.search("Link 1 was not added.*bravo", refusal(alpha, add(*SECOND)))
+        assert re.search("Link 1 was not added.*bravo", refusal(alpha, *add(*SECOND)))
     agree(pair, {0: FIRST})
 
 

@@ -9,8 +9,9 @@ import subprocess
 
 import pytest
 
-from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
-from kit.device_groups import refusal
+from kit.networks import Network, fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import GROUP, wait_until_whole
+from kit.pairs import refusal
 from netconf import RpcError, wait_for
 
 pytestmark = pytest.mark.engine("device group")

@@ -5,10 +5,10 @@ import shutil
 
 import pytest
 
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import (DELETE, SYNC, call, commit, edit, in_sync, item, items, obey, no_server,
                         running, server, servers, sync_status, weight)
-from kit.device_groups import fixture_shared_pair  # noqa: F401 (a fixture)
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.pairs import fixture_shared_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("device group")

@@ -6,7 +6,7 @@ import pytest
 
 from group_sync import (bare, call, commit, in_sync, item, running, server, servers, state,
                         sync_status)
-from kit.device_groups import configure, fixture_shared_pair  # noqa: F401 (a fixture)
+from kit.pairs import fixture_shared_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("device group")
@@ -21,9 +21,9 @@ def apart(pair, on_alpha, on_bravo):
     alpha, bravo = pair
     in_sync(*pair)
     bravo.stop()
-    configure(alpha, *on_alpha)
+    alpha.commit(*on_alpha)
     alpha.stop()
-    configure(bravo.start(), *on_bravo)
+    bravo.start().commit(*on_bravo)
     alpha.start()
 
 
@@ -57,8 +57,8 @@ def last_revision(member):
 def test_a_merge_that_leaves_no_real_server_is_a_conflict(pair):
     alpha, bravo = pair
     web = "virtual-server web"
-    configure(alpha, f"set {web} address 203.0.113.1 port 80 {FIRST}", f"set {web} {SECOND}",
-              "set commit-policy refuse-loss true")
+    alpha.commit(f"set {web} address 203.0.113.1 port 80 {FIRST}", f"set {web} {SECOND}",
+                 "set commit-policy refuse-loss true")
     apart(pair, [f"delete {web} {FIRST}", f"set {web} description shop"],
           [f"delete {web} {SECOND}"])
     assert "no real server will take new clients" in conflicts(pair, 2)
@@ -70,7 +70,7 @@ def test_a_merge_that_leaves_no_real_server_is_a_conflict(pair):
     resolve(pair, "bravo")
     assert real_servers(alpha, "web") == ["198.51.100.11"]
     assert servers(bravo)["web"].findtext("description") == "shop"
-    configure(alpha, "delete commit-policy")
+    alpha.commit("delete commit-policy")
 
 
 @pytest.mark.parametrize("quorum, third", [(1, 831), (2, 830)], ids=["down", "quorum"])
@@ -79,30 +79,30 @@ def test_a_merge_that_leaves_too_few_working_servers_is_a_conflict(pair, quorum,
     alpha, bravo = pair
     name = f"checked{quorum}"
     web = f"virtual-server {name}"
-    configure(alpha, f"set {web} address 203.0.113.5 port {quorum}",
-              f"set {web} health quorum {quorum} delay-loop 0.2 retry 0 check port tcp",
-              f"set {web} sorry-server 127.0.0.9 830",
-              *(f"set {web} real-server 127.0.0.{host} {port}"
-                for host, port in ((1, 830), (2, 830), (3, third))))
+    alpha.commit(f"set {web} address 203.0.113.5 port {quorum}",
+                 f"set {web} health quorum {quorum} delay-loop 0.2 retry 0 check port tcp",
+                 f"set {web} sorry-server 127.0.0.9 830",
+                 *(f"set {web} real-server 127.0.0.{host} {port}"
+                   for host, port in ((1, 830), (2, 830), (3, third))))
     for member in pair:
         wait_for(lambda member=member: f"{quorum + 1} of 3" in member.noria("servers").out,
                  "the checks' results", pause=0.2)
     bravo.cut()
     for host, member in enumerate(pair, 1):
-        configure(member, f"delete {web} real-server 127.0.0.{host} 830")
+        member.commit(f"delete {web} real-server 127.0.0.{host} 830")
     bravo.mend()
     assert "Clients may lose a service" in conflicts(pair, 2)
     resolve(pair, "alpha")
     assert real_servers(bravo, name) == ["127.0.0.2", "127.0.0.3"]
-    configure(alpha, f"delete {web}")
+    alpha.commit(f"delete {web}")
 
 
 def test_losses_that_one_side_has_committed_are_merged(pair):
     alpha, bravo = pair
-    configure(alpha, *(f"set virtual-server {name} address 203.0.113.2 port {port} {FIRST}"
-                       for port, name in enumerate(("one", "two", "empty", "narrow", "three"), 1)),
-              f"set virtual-server three {SECOND}", f"set virtual-server three {THIRD}",
-              *(f"set virtual-server narrow allowed-client 10.{net}.0.0/16" for net in range(3)))
+    alpha.commit(*(f"set virtual-server {name} address 203.0.113.2 port {port} {FIRST}"
+                   for port, name in enumerate(("one", "two", "empty", "narrow", "three"), 1)),
+                 f"set virtual-server three {SECOND}", f"set virtual-server three {THIRD}",
+                 *(f"set virtual-server narrow allowed-client 10.{net}.0.0/16" for net in range(3)))
     apart(pair, ["delete virtual-server one", f"delete virtual-server empty {FIRST}",
                  "delete virtual-server narrow allowed-client 10.0.0.0/16",
                  f"delete virtual-server three {FIRST}"],
@@ -118,9 +118,9 @@ def test_many_losses_of_both_sides_hide_no_loss_of_the_merge(pair):
     alpha, _ = pair
     names = [f"virtual-server many{number}" for number in range(240)]
     last = "virtual-server zulu"
-    configure(alpha, *(f"set {name} address 203.0.113.3 port {port}"
-                       for port, name in enumerate(names, 1)),
-              f"set {last} address 203.0.113.4 port 80 {FIRST}", f"set {last} {SECOND}")
+    alpha.commit(*(f"set {name} address 203.0.113.3 port {port}"
+                   for port, name in enumerate(names, 1)),
+                 f"set {last} address 203.0.113.4 port 80 {FIRST}", f"set {last} {SECOND}")
     apart(pair, [*(f"delete {name}" for name in names[:120]), f"set {last} {FIRST} weight 0"],
           [*(f"delete {name}" for name in names[120:]), f"delete {last} {SECOND}"])
     conflicts(pair, 2)
@@ -130,10 +130,10 @@ def test_many_losses_of_both_sides_hide_no_loss_of_the_merge(pair):
 
 def test_a_merge_that_leaves_no_administrator_is_a_conflict(pair):
     alpha, bravo = pair
-    configure(bravo, "set nacm rule-list admins group admins rule all action permit",
-              *(line for name in ("ann", "bob") for line in (
-                  f"set {USER} {name} password $6$salt$hash",
-                  f"set nacm groups group admins user-name {name}")))
+    bravo.commit("set nacm rule-list admins group admins rule all action permit",
+                 *(line for name in ("ann", "bob") for line in (
+                     f"set {USER} {name} password $6$salt$hash",
+                     f"set nacm groups group admins user-name {name}")))
     apart(pair, [f"delete {USER} ann"], [f"delete {USER} bob"])
     assert "no administrator" in conflicts(pair, 2)
     resolve(pair, "alpha")
@@ -161,8 +161,8 @@ def test_a_grant_that_both_add_and_one_deletes_again_is_a_conflict(pair, deleter
 def test_two_versions_of_a_grant_are_never_mixed(pair):
     alpha, bravo = pair
     rules = "set nacm rule-list"
-    configure(alpha, *(f"set {COMMUNITY} hidden source 10.{net}.0.0/16" for net in (1, 2)),
-              *(f"{rules} {name} group staff" for name in ("both", "left", "right")))
+    alpha.commit(*(f"set {COMMUNITY} hidden source 10.{net}.0.0/16" for net in (1, 2)),
+                 *(f"{rules} {name} group staff" for name in ("both", "left", "right")))
     apart(pair, [f"delete {COMMUNITY} hidden source 10.1.0.0/16",
                  f"{rules} both rule no action deny", f"{rules} left rule a action deny"],
           [f"delete {COMMUNITY} hidden source 10.2.0.0/16",

@@ -5,20 +5,18 @@ import subprocess
 import pytest
 
 from cli import NORIA
-from group import Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import in_sync
 from kit.group_orders import ONE, PLACED, TWO, WEB, agree, give, orders
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import wait_until_whole
+from kit.pairs import shared_members
 from netconf import stays, wait_for
 from verdict import Verdict
 
 pytestmark = pytest.mark.engine("device group")
 
 
-@pytest.fixture(name="pair", scope="module")
-def fixture_pair(tmp_path_factory):
-    """Two members with the same virtual server. Each test leaves them without orders."""
-    with Network(tmp_path_factory.mktemp("group")) as network:
-        yield network(2, configuration=WEB)
+fixture_pair = shared_members(configuration=WEB)  # Each test leaves them without orders.
 
 
 @pytest.mark.smoke

@@ -12,16 +12,15 @@ import pytest
 
 from daemon import PERMIT_ADMIN
 from faults import steps_traced
-from group import GROUP
 from group_sync import edit
-from kit.pairs import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
+from kit.nodes import ADDRESS, GROUP
+from kit.pairs import fixture_pair, refusal  # noqa: F401 (a fixture)
 from kit.planned_moves import is_back, leaf, share_proxies, wait_for_leaf
 from kit.snmp_traps import TRAPS, target
 from kit.snmp_users import agent
 from move_clients import CLIENTS, HAND_OVER, MAINTENANCE, RESTCONF_PORT, TAKE_BACK, by_netconf
 from netconf import AGENT, stays, wait_for
 from restconf import HASH, settings
-from vrrp import Node
 
 
 def patch_both(alpha, bravo, move):
@@ -240,7 +239,7 @@ def test_the_end_of_a_maintenance_leaves_a_separate_fail_over(pair):
     alpha, _ = pair
     alpha.do("fail-over", "--reason", "new cable")
     assert by_netconf(alpha, MAINTENANCE) is None and by_netconf(alpha, TAKE_BACK) is None
-    assert Node(1, alpha).state() == "fault" and "new cable" in alpha.noria("status").out
+    assert alpha.vrrp_state() == "fault" and "new cable" in alpha.noria("status").out
 
 
 def test_each_step_of_a_move_is_a_trap(pair):

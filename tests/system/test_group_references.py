@@ -2,15 +2,12 @@
 
 import subprocess
 
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import call, in_sync
-from kit.pairs import ADDRESS, directors, instance, refusal
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import ADDRESS
+from kit.pairs import directors, instance, refusal
 from kit.snmp import AGENT_VERSION, run
 from netconf import wait_for
-
-
-def commit(member, *lines):
-    member.do("configure", text="\n".join([*lines, "commit", ""]))
 
 
 def warns(member, text):
@@ -38,21 +35,21 @@ def test_a_node_joins_without_the_user_of_a_trap_target(group_factory):
     alpha.do(*"set snmp-agent target safe address 192.0.2.1 user ann".split())
     assert "There is no user 'ann'" in refusal(alpha, "commit")
     assert "data-missing" in call(alpha, "<validate><source><candidate/></source></validate>")
-    commit(alpha, user, "set snmp-agent view all include .1.3")
+    alpha.commit(user, "set snmp-agent view all include .1.3")
     bravo.join(alpha)
     in_sync(alpha, bravo)
     warns(bravo, "The target safe names the user ann, which this node lacks.")
-    commit(bravo, "set snmp-agent target safe port 163")
+    bravo.commit("set snmp-agent target safe port 163")
     bravo.do(*"set --member bravo snmp-agent target safe user typo".split())
     assert "There is no user 'typo'" in refusal(bravo, "commit")
     bravo.do("discard")
-    commit(bravo, f"{user} view all", "set snmp-agent listen local address 127.0.0.1")
+    bravo.commit(f"{user} view all", "set snmp-agent listen local address 127.0.0.1")
     wait_for(lambda: bravo.noria("status").status == 0 and sees(bravo), "bravo to be well")
     bravo.do(*"delete snmp-agent view all".split())
     assert "cannot be deleted" in refusal(bravo, "commit")
     bravo.do("discard")
     bravo.stop()
-    commit(alpha, "delete snmp-agent view all")
+    alpha.commit("delete snmp-agent view all")
     in_sync(alpha, bravo.start())
     warns(bravo, "The user ann names the view all, which this node lacks.")
     assert not sees(bravo)
@@ -61,10 +58,10 @@ def test_a_node_joins_without_the_user_of_a_trap_target(group_factory):
 def test_the_committer_learns_what_another_member_will_lack(group_factory):
     alpha, bravo = group_factory(2)
     ann = "set snmp-agent user ann password 12345678 view traffic"
-    commit(alpha, "set snmp-agent view traffic include .1.3", "set snmp-agent view idle include .1",
-           ann, "set snmp-agent user bob password 12345678")
+    alpha.commit("set snmp-agent view traffic include .1.3", "set snmp-agent view idle include .1",
+                 ann, "set snmp-agent user bob password 12345678")
     in_sync(alpha, bravo)
-    commit(bravo, ann)
+    bravo.commit(ann)
     alpha.do(*"rename snmp-agent view traffic all".split())
     foresees(alpha, "A user of bravo names the view traffic, which that member loses.")
     alpha.do(*"set snmp-agent target safe address 192.0.2.1 user bob".split())

@@ -7,11 +7,13 @@ import pytest
 
 import cli
 from daemon import AGENT, nacm
-from group import GROUP, Network, fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import (SYNC, bare, call, commit, edit, in_sync, item, items, lose_journal,
                         no_server, obey, running, server, servers, weight)
 from kit.disks import Disk
 from kit.group_orders import agree
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import GROUP
+from kit.pairs import shared_members
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("device group")
@@ -20,10 +22,7 @@ HOST = "198.51.100.11"
 LOCK = "<lock><target><running/></target></lock>"
 
 
-@pytest.fixture(scope="module", name="trio")
-def fixture_trio(tmp_path_factory):
-    with Network(tmp_path_factory.mktemp("trio")) as network:
-        yield network(3)
+fixture_trio = shared_members("trio", 3)
 
 
 @pytest.fixture(name="members")

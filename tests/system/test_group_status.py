@@ -6,11 +6,12 @@ import signal
 import pytest
 
 from cli import advice_of
-from group import fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import edit, lose_journal, obey, server, weight
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import wait_until_whole
 from netconf import stays, wait_for
 from verdict import Verdict, wait_until_not_well, wait_until_well
-from vrrp import Node, instance, vrrp
+from vrrp import instance, vrrp
 
 pytestmark = pytest.mark.engine("device group")
 
@@ -36,17 +37,14 @@ def fixture_directors(group_factory):
     members = [group_factory.add().start() for _ in range(2)]
     assert "<ok/>" in edit(members[0], vrrp(instance(address="192.0.2.100", interval=50)))
     members[1].join(members[0], "--take-group")
-    yield members
-    for member in members:
-        member.stop()
-        Node(member.number, member).kill_keepalived()
+    return members
 
 
 def test_the_verdict_of_a_healthy_pair_has_no_alarm(directors):
     alpha, bravo = directors
 
     def master(member):
-        wait_for(lambda: Node(member.number, member).state() == "master", "the master", pause=0.2)
+        wait_for(lambda: member.vrrp_state() == "master", "the master", pause=0.2)
         well(alpha, bravo)
     alpha.do("set", "--member", "alpha", "vrrp", "instance", "web", "priority", "150")
     alpha.do("commit")

@@ -9,7 +9,8 @@ import pytest
 from debian_releases import DEBIAN_12, DEBIAN_13
 from group_sync import edit, in_sync, item, items, server, sync_status
 from kit.group_orders import agree
-from kit.pairs import ADDRESS, instance
+from kit.nodes import ADDRESS
+from kit.pairs import instance
 from kit.upgrades import (BOTH, LAST, OWN_SYSTEM, RARE, THIS_TREE,  # noqa: F401 (a fixture)
                           fixture_pair, history, install, meanwhile, request_until)
 from netconf import SERVERS, stays, wait_for

@@ -8,11 +8,13 @@ import pytest
 
 from cli import advice_of, follow_advice
 from daemon import AGENT
-from group import GROUP, Network, fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import SYNC, edit, in_sync, item, items
-from kit.device_groups import alarm, no_alarm, on_node
+from kit.device_groups import alarm, no_alarm
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import GROUP, wait_until_whole
+from kit.pairs import shared_members
 from netconf import RpcError, wait_for
-from vrrp import Node, instance, vrrp
+from vrrp import instance, vrrp
 
 SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>all</name><address>127.0.0.1</address>'
         "<port>161</port></listen><community><name>public</name></community></snmp-agent>")
@@ -24,11 +26,7 @@ def seen(member, other, leaf):
     return member.status().findtext(f"member[name='{other.name}']/{leaf}")
 
 
-@pytest.fixture(name="pair", scope="module")
-def fixture_pair(tmp_path_factory):
-    """Two members with two links. Each test leaves them together."""
-    with Network(tmp_path_factory.mktemp("group")) as network:
-        yield network(2, links=2, configuration=SNMP)
+fixture_pair = shared_members(links=2, configuration=SNMP)  # Each test leaves them together.
 
 
 def test_group_shows_the_verdict_of_each_member(pair):
@@ -40,8 +38,8 @@ def test_group_shows_the_verdict_of_each_member(pair):
     row, = (line for line in alpha.do("group").splitlines() if line.startswith("bravo"))
     assert "well" in row and "192.0.2.2, 198.51.100.2" in row
     index = seen(alpha, bravo, "id")
-    values = on_node(alpha, "snmpget", "-v2c", "-cpublic", "-t10", "-m", "", "-Oqv", "127.0.0.1",
-                     *(f"{TABLE}.{column}.{index}" for column in (2, 4, 7, 8)))
+    values = alpha.node.run("snmpget", "-v2c", "-cpublic", "-t10", "-m", "", "-Oqv", "127.0.0.1",
+                            *(f"{TABLE}.{column}.{index}" for column in (2, 4, 7, 8)))
     assert values.splitlines() == ['"bravo"', "2", "0", '"All is well"']
 
 
@@ -122,7 +120,7 @@ def test_group_says_whose_candidate_a_forwarded_edit_is_in(pair):
 
 def test_group_member_checks_the_access_of_a_forwarded_user(pair):
     alpha, _ = pair
-    hashed = on_node(alpha, "openssl", "passwd", "-6", "apple").strip()
+    hashed = alpha.node.run("openssl", "passwd", "-6", "apple").strip()
     alpha.do("set", "netconf-server", "user", "eve", "password", hashed)
     alpha.do("commit")
     client = f"""
@@ -136,7 +134,7 @@ with manager.connect(host="127.0.0.1", username="eve", password="apple", hostkey
         session.dispatch(xml_.to_ele('<leave xmlns="{GROUP}"/>'))
     except operations.RPCError as error:
         print(error.message)"""
-    said = on_node(alpha, "/usr/bin/python3", "-c", client)
+    said = alpha.node.run("/usr/bin/python3", "-c", client)
     assert "<node-name>bravo<" in said and "The user eve may not execute leave" in said
 
 
@@ -147,7 +145,7 @@ def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory)
     holder = ("import socket, sys; s = socket.socket(type=socket.SOCK_DGRAM);"
               "s.bind(('', 5415)); print(flush=True); sys.stdin.read()")
     bravo.stop()
-    wait_for(lambda: ":1527 " not in on_node(bravo, "cat", "/proc/net/udp"), "the free port")
+    wait_for(lambda: ":1527 " not in bravo.node.run("cat", "/proc/net/udp"), "the free port")
     with subprocess.Popen([*bravo.node.prefix, "/usr/bin/python3", "-c", holder],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         process.stdout.readline()
@@ -187,11 +185,7 @@ def test_group_tells_of_a_clock_that_is_off(group_factory):
 @pytest.fixture(name="directors")
 def fixture_directors(group_factory):
     """A pair with a VRRP instance on its second link."""
-    members = group_factory(2, links=2, configuration=vrrp(instance(interface="eth1")))
-    yield members
-    for member in members:
-        member.stop()
-        Node(member.number, member).kill_keepalived()
+    return group_factory(2, links=2, configuration=vrrp(instance(interface="eth1")))
 
 
 def test_group_hands_addresses_over_and_sees_two_masters(directors):
@@ -202,7 +196,7 @@ def test_group_hands_addresses_over_and_sees_two_masters(directors):
                 if member.findtext("master-of") == "web"]
 
     def states():
-        return sorted(Node(member.number, member).state() for member in directors)
+        return sorted(member.vrrp_state() for member in directors)
     wait_for(lambda: len(masters()) == 1 and states() == ["backup", "master"], "a master",
              pause=0.3)
     first, = masters()

@@ -5,9 +5,9 @@ import re
 import pytest
 
 from group_sync import edit
-from kit.device_groups import fixture_shared_vrrp_pair  # noqa: F401 (a fixture)
+from kit.pairs import fixture_shared_pair  # noqa: F401 (a fixture)
 from netconf import wait_for
-from vrrp import Node, instance, vrrp
+from vrrp import instance, vrrp
 
 pytestmark = pytest.mark.engine("keepalived")
 
@@ -19,7 +19,7 @@ def test_unicast_peers_of_a_group_may_list_all_members(pair):
     for member, other in (pair, reversed(pair)):
         text = (member.run / "vrrp" / "keepalived.conf").read_text()
         assert re.search(r"unicast_peer {([^}]*)}", text)[1].split() == [other.address]
-    wait_for(lambda: sorted(str(Node(one.number, one).state()) for one in pair)
+    wait_for(lambda: sorted(str(one.vrrp_state()) for one in pair)
              == ["backup", "master"], "one master", pause=0.2)
 
 
@@ -64,7 +64,7 @@ def test_one_member_of_a_group_at_most_has_priority_255(pair):
 def boot(member):
     """Start a member that has lost its keepalived. Returns a function for its log since then."""
     seen = len(member.log())
-    Node(member.number, member).kill_keepalived()
+    member.kill_keepalived()
     member.start()
     return lambda: member.log()[seen:]
 
@@ -73,19 +73,19 @@ def test_vrrp_waits_for_the_catch_up_with_the_group_but_not_for_ever(pair):
     alpha, bravo = pair
     late = {"name": "late", "vrid": 53, "address": "192.0.2.102"}
     assert "<ok/>" in edit(alpha, vrrp(instance(**late)))
-    wait_for(lambda: Node(bravo.number, bravo).state("late") in ("backup", "master"), "keepalived")
+    wait_for(lambda: bravo.vrrp_state("late") in ("backup", "master"), "keepalived")
     bravo.stop()
     assert "<ok/>" in edit(alpha, vrrp(instance(priority=90, **late)))
     log = boot(bravo)
     wait_for(lambda: "started keepalived" in log(), "keepalived")
     assert 0 < log().index("caught up with alpha") < log().index("started keepalived")
     # keepalived ends at once while the pid of the killed one is not free; the agent tries again.
-    wait_for(lambda: Node(bravo.number, bravo).state("late") in ("backup", "master"), "keepalived")
+    wait_for(lambda: bravo.vrrp_state("late") in ("backup", "master"), "keepalived")
 
     bravo.cut()
     seen = len(bravo.log())
     assert "took over a running keepalived" in bravo.restart().log()[seen:]
     bravo.stop()
     log = boot(bravo)
-    wait_for(lambda: Node(bravo.number, bravo).state("late") == "master", "the address", pause=0.5)
+    wait_for(lambda: bravo.vrrp_state("late") == "master", "the address", pause=0.5)
     assert "when the node has caught up" in log() and "caught up with alpha" not in log()

@@ -13,7 +13,7 @@ import pytest
 import real_servers
 from health import wait_state
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
-from kit.health_clients import MARIADB, PSQL, ROWS, VERIFY, Pair
+from kit.health_clients import MARIADB, PSQL, ROWS, VERIFY, CheckAndClient
 from netconf import wait_for
 from real_servers import PASSWORD, renew_certificate
 from verdict import Verdict
@@ -24,7 +24,7 @@ DAY = 86400
 @pytest.fixture(name="pair")
 def fixture_pair(session, kind):
     with real_servers.running(getattr(real_servers, ROWS[kind][0])) as server:
-        pair = Pair(session, kind, server)
+        pair = CheckAndClient(session, kind, server)
         pair.set_check(pair.settings)
         pair.agree("up")
         yield pair

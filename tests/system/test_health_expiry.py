@@ -9,7 +9,7 @@ import real_servers
 from health import status, wait_state
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import DAY, WARNING, fixture_site  # noqa: F401 (a fixture)
-from kit.health_clients import ROWS, VERIFY, Pair
+from kit.health_clients import ROWS, VERIFY, CheckAndClient
 from netconf import wait_for
 from real_servers import AUTHORITY, run
 from verdict import Verdict
@@ -93,7 +93,7 @@ def test_a_server_that_asks_for_no_certificate_is_still_checked(session, site):
     for each in ROWS if each not in ("https", "dns"))])
 def test_the_root_and_the_own_certificate_of_each_type(session, kind):
     with real_servers.running(getattr(real_servers, ROWS[kind][0])) as server:
-        pair = Pair(session, kind, server)
+        pair = CheckAndClient(session, kind, server)
         if kind in ("mysql", "postgresql"):  # make them verify a client's certificate
             option = "--ssl-ca" if kind == "mysql" else "--ssl_ca_file"
             server.command.append(f"{option}={server.tls}/ca.pem")

@@ -6,12 +6,11 @@ import socket
 import pytest
 
 from cli import noria
-from ecmp import shell, socket_in
-from group import Namespaces
 from health import check, health, status
+from kit.hosts import Host, socket_in
 from netconf import real, server, servers, wait_for
 from verdict import Verdict
-from vrrp import Node, instance, vrrp
+from vrrp import instance, vrrp
 
 VIRTUAL, REAL = "10.7.0.80", "10.7.0.101"
 TIMES = "<delay-loop>1</delay-loop><retry>0</retry><warmup>0</warmup><timeout>3</timeout>"
@@ -24,7 +23,7 @@ class Link:
     """A director, and a real server that listens on port 80."""
 
     def __init__(self, stack, daemon_factory):
-        self.near, self.far = Namespaces("near"), Namespaces("far")
+        self.near, self.far = Host("near"), Host("far")
         for node in (self.near, self.far):
             stack.callback(node.end)
         self.near.ip(f"link add eth0 up type veth peer name eth0 netns {self.far.holder.pid}",
@@ -35,7 +34,7 @@ class Link:
         listener.bind(("", 80))
         listener.listen(1024)
         self.daemon = daemon_factory(null="all", prefix=self.near.prefix)
-        stack.callback(Node(0, self.daemon).kill_keepalived)
+        stack.callback(self.daemon.kill_keepalived)
         stack.callback(self.daemon.stop)
         self.session = stack.enter_context(self.daemon.session())
 
@@ -93,13 +92,13 @@ def test_no_kind_of_check_blames_a_real_server_that_has_its_source(link):
 def test_the_advice_mends_an_address_of_vrrp_behind_a_mark(link):
     link.far.ip(f"address add {VIRTUAL}/32 dev lo")
     link.session.set(vrrp(instance(address=VIRTUAL)))
-    wait_for(lambda: VIRTUAL in shell(link.near, "ip address"), "the address", pause=0.2)
+    wait_for(lambda: VIRTUAL in link.near.shell("ip address"), "the address", pause=0.2)
     link.session.set(servers("<virtual-server><name>web</name><firewall-mark>7</firewall-mark>"
                              f"{content('dr')}</virtual-server>"))
     link.wait_until_excused("web")
     assert "make that a /32, then give this node its own address" in link.result("web")[1]
     link.session.set(vrrp(instance(address=VIRTUAL).replace(">24<", ">32<")))
-    wait_for(lambda: f"{VIRTUAL}/24" not in shell(link.near, "ip address"), "the reload", pause=0.2)
+    wait_for(lambda: f"{VIRTUAL}/24" not in link.near.shell("ip address"), "the reload", pause=0.2)
     link.near.ip("address add 10.7.0.1/24 dev eth0")
     wait_for(lambda: link.result("web")[0] == "up", "the check to pass", pause=0.5)
 

@@ -10,9 +10,9 @@ import real_servers
 from health import check, health
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import HTTP, weights
+from kit.hosts import entered
 from kit.traffic import Traffic, fetch
 from netconf import real, server, servers, stays, wait_for
-from nftables import inside
 from webs import provide_webs
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
@@ -283,7 +283,7 @@ def test_wrong_and_slow_answers_and_bad_certificates(nginx, webs, session, ipvs)
                    {"answer": "limit_rate 5000;"}, {"certificate": nginx.bad}):
         nginx.spoil(**spoilt)
         until(SECOND, 5 + MARGIN)
-        with inside("client"):
+        with entered("client"):
             assert {fetch("http://192.0.2.80/") for _ in range(10)} == {"web2"}
         nginx.spoil()
         until(BOTH, 5 + MARGIN)

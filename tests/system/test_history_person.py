@@ -6,7 +6,7 @@ import pwd
 import pytest
 
 from cli import noria
-from group import Network
+from kit.networks import Network
 from netconf import real, server, servers
 
 WEB = servers(server("web", real("10.0.0.1", 80) + real("10.0.0.2", 80), "192.0.2.1", 80))

@@ -15,12 +15,13 @@ import pytest
 import restconf
 from daemon import AGENT, free_port, make_certificate, nacm
 from health import QUICK, Listener, check, checked
+from kit.commands import commit
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import METRICS, settings
 from kit.ssh import hash_of
 from kit.status_pages import fixture_port  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers, wait_for
-from status_page import BEARER, EVIL, OLGA, TOKEN, Words, add_olga, basic, commit, fetch, page
+from status_page import BEARER, EVIL, OLGA, TOKEN, Words, add_olga, basic, fetch, page
 
 
 def test_metrics_page_tells_what_is_down_and_why(session, port):

@@ -9,10 +9,11 @@ import pytest
 from browser import Browser
 from daemon import free_port
 from health import QUICK, Listener, check, checked
+from kit.commands import commit
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import settings
 from netconf import real, server, servers, stays, wait_for
-from status_page import EVIL, TOKEN, add_olga, commit
+from status_page import EVIL, TOKEN, add_olga
 
 pytestmark = pytest.mark.skipif(not shutil.which("chromedriver"),
                                 reason="chromium-driver is not installed")

@@ -11,9 +11,10 @@ import pytest
 from cli import noria
 from daemon import free_port
 from health import Listener
+from kit.commands import commit
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import wait_for
-from status_page import BEARER, OLGA, TOKEN, add_olga, commit, fetch, page, text_of
+from status_page import BEARER, OLGA, TOKEN, add_olga, fetch, page, text_of
 
 SERVERS = "/noria-virtual-server:virtual-servers"
 CHECKS = "health delay-loop 200ms warmup 1s retry 0 check port tcp"

@@ -18,8 +18,9 @@ import pytest
 from cli import advice_of, follow_advice, noria
 from daemon import Daemon
 from director import DIRECTORS, director, directors, run
+from kit.hosts import entered
 from netconf import SERVERS, RpcError, item, items, real, server, servers, wait_for
-from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, inside, ip, nft, open_socket, reset,
+from nftables import (SCTP, TCP, UDP, V4, V6, Network, alarms, ip, nft, open_socket, reset,
                       settings, state, sysctl, virtual)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.nftables,
@@ -564,7 +565,8 @@ def test_connections_of_a_fixed_source_survive_a_fail_over(standby, session, net
 
     def learnt():
         assert network.all_work(kept)
-        with inside("standby"), open("/proc/thread-self/net/ip_vs_conn", encoding="ascii") as table:
+        with entered("standby"), \
+                open("/proc/thread-self/net/ip_vs_conn", encoding="ascii") as table:
             return table.read().count("ESTABLISHED") == 3
 
     wanted = {"nat": True, "source": V4.sources[0], "last_source": V4.sources[-1],
@@ -672,9 +674,9 @@ def test_too_big_for_an_extra_port_reaches_the_real_server(session, network):
         "!BB4xH BxH4xBB2x4s4s HH16x", 3, 4, 1400, 0x45, 1500, 64, TCP, socket.inet_aton(V4.direct),
         socket.inet_aton(V4.client), 2005, 5555))
     struct.pack_into("!H", message, 2, -sum(struct.unpack("!24H", message)) % 0xffff)
-    with inside("server"):
+    with entered("server"):
         receiver = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
-    with receiver, inside("client"), \
+    with receiver, entered("client"), \
             socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP) as router:
         router.sendto(message, (V4.direct, 0))
         network.settle()

@@ -13,10 +13,10 @@ from daemon import free_port
 from director import director, directors
 from health import QUICK, check, health
 from kit.connections import connect
+from kit.hosts import entered
 from kit.metrics import settings
 from kit.snmp import NORIA, walk
 from netconf import real, server, servers, wait_for
-from nftables import inside
 from status_page import BEARER, TOKEN, Words, fetch
 from verdict import wait_until_well
 from vrrp import instance, vrrp
@@ -37,12 +37,12 @@ def sh(line):
 
 def is_served(seconds, address=HERE):
     """Whether the client gets a connection in some time."""
-    with inside("client"), socket.socket() as client:
+    with entered("client"), socket.socket() as client:
         client.settimeout(seconds)
         return client.connect_ex((address, 80)) == 0
 
 
-class Node:
+class SeenAgent:
     """An agent, as all of its clients see it."""
 
     def __init__(self, daemon, session):
@@ -78,7 +78,7 @@ class Node:
 def fixture_node(webs, daemon_factory):
     daemon = daemon_factory()
     with daemon.session() as session:
-        yield Node(daemon, session)
+        yield SeenAgent(daemon, session)
 
 
 def test_verdict_counts_what_keeps_clients_away(node, webs):

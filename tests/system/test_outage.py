@@ -8,7 +8,8 @@ import pytest
 from cluster import Cluster, order
 from group_engines import group_on
 from kit.clusters import ADDRESSES, nodes, stop_cluster, wait_for_online
-from kit.pairs import ADDRESS, directors, instance
+from kit.nodes import ADDRESS
+from kit.pairs import directors, instance
 from netconf import stays, wait_for
 from verdict import Verdict
 

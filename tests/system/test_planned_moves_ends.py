@@ -4,7 +4,8 @@ import concurrent.futures
 
 import pytest
 
-from kit.pairs import ADDRESS, SECOND, fixture_pair, instance  # noqa: F401 (a fixture)
+from kit.nodes import ADDRESS, SECOND
+from kit.pairs import fixture_pair, instance  # noqa: F401 (a fixture)
 from kit.planned_moves import leaf, wait_for_leaf
 from move_clients import MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf
 from netconf import stays

@@ -10,12 +10,12 @@ import time
 import pytest
 
 from daemon import SOURCE
-from kit.pairs import (ADDRESS, SERVICE, directors, fixture_pair,  # noqa: F401 (a fixture)
-                       instance, refusal)
+from kit.hosts import program
+from kit.nodes import ADDRESS, SERVICE
+from kit.pairs import directors, fixture_pair, instance, refusal  # noqa: F401 (a fixture)
 from kit.planned_moves import REBOOTED, is_back, leaf, share_proxies, wait_for_leaf
 from move_clients import HAND_OVER, MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf
 from netconf import stays, wait_for
-from vrrp import Node
 
 WEB = [f"set virtual-server web address {ADDRESS}:80 real-server 127.0.0.1:80",
        "set virtual-server web health delay-loop 300ms retry 0 check port tcp"]
@@ -88,7 +88,7 @@ def test_the_report_of_a_master_that_nobody_hears_is_no_proof(pair):
 def test_each_kind_of_advertisement_lets_a_move_succeed(pair, settings):
     alpha, bravo = pair
     alpha.commit(*settings)
-    wait_for(lambda: [Node(one.number, one).state() for one in pair] == ["master", "backup"], "it")
+    wait_for(lambda: [one.vrrp_state() for one in pair] == ["master", "backup"], "it")
     assert by_netconf(alpha, MAINTENANCE) is None and bravo.holds()
     assert by_netconf(alpha, TAKE_BACK) is None and not bravo.holds()
 
@@ -134,14 +134,9 @@ def test_a_container_that_the_master_starts_gets_its_time(pair):
 def test_a_fault_that_both_members_share_undoes_nothing(pair):
     alpha, bravo = pair
     alpha.switch.ip("address add 192.0.2.201/24 dev switch0")
-    with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc",
-                           SERVICE.replace("80", "81")], stdout=subprocess.PIPE) as minor:
-        try:
-            minor.stdout.readline()
-            alpha.commit(*MINOR)
-            begin_drain(alpha, bravo)
-        finally:
-            minor.kill()
+    with program(alpha.switch, SERVICE.replace("80", "81")):
+        alpha.commit(*MINOR)
+        begin_drain(alpha, bravo)
     wait_for(lambda: "minor" in " ".join(
         each.text for each in alpha.status().iterfind("move/remaining")), "the fault", pause=0.3)
     stays_in_maintenance(alpha, 3)

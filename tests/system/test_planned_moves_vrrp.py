@@ -2,10 +2,12 @@
 
 import pytest
 
-from kit.pairs import (ADDRESS, SECOND, directors, fixture_gateways,  # noqa: F401 (fixtures)
-                       fixture_pair, instance, refusal, set_forwarding)
+from kit.clients import Client
+from kit.nodes import ADDRESS, SECOND
+from kit.pairs import (directors, fixture_gateways, fixture_pair, instance,  # noqa: F401 (fixtures)
+                       refusal, set_forwarding)
 from kit.planned_moves import leaf, wait_for_leaf
-from kit.proxies import clients, commit_example, start_proxy, wait_for_master
+from kit.proxies import commit_example, start_proxy, wait_for_master
 from move_clients import MAINTENANCE, by_netconf
 from netconf import stays, wait_for
 
@@ -95,9 +97,9 @@ def test_the_gateway_stays_with_the_master_that_has_the_clients(gateways, fault)
 @pytest.mark.release
 def test_the_old_member_serves_again_if_the_new_master_is_cut_off_in_a_drain(proxies):
     alpha, bravo = proxies
-    with clients(alpha.switch, ADDRESS) as ask:
-        assert "alpha" in ask("open")
-        ask("close bravo")
+    with Client(alpha.switch, ADDRESS) as client:
+        assert "alpha" in client.open()
+        client.leave("bravo")
         assert "not done yet" in by_netconf(alpha, MAINTENANCE, seconds=1)
         wait_for_leaf(alpha, "move/draining", "true")
         # knet is slow to leave a link that has just come up.
@@ -105,16 +107,16 @@ def test_the_old_member_serves_again_if_the_new_master_is_cut_off_in_a_drain(pro
         bravo.cut(0)
         wait_for(lambda: leaf(alpha, "move/state") == "undone", "the undo", seconds=25, pause=0.3)
         assert "not heard from bravo" in leaf(alpha, "move/reason")
-        assert set(ask("open")) == {"alpha"}
+        assert set(client.open()) == {"alpha"}
 
 
 @pytest.mark.kernel
 @pytest.mark.release
 def test_the_new_master_stays_if_the_old_member_is_cut_off_with_a_neighbour(proxies):
     alpha, bravo = proxies
-    with clients(alpha.switch, ADDRESS) as ask:
-        assert "alpha" in ask("open")
-        ask("close bravo")
+    with Client(alpha.switch, ADDRESS) as client:
+        assert "alpha" in client.open()
+        client.leave("bravo")
         assert "not done yet" in by_netconf(alpha, MAINTENANCE, seconds=1)
         wait_for_leaf(alpha, "move/draining", "true")
         stays(lambda: leaf(alpha, "duty") == "maintenance", "the maintenance", 10, 0.5)
@@ -123,5 +125,5 @@ def test_the_new_master_stays_if_the_old_member_is_cut_off_with_a_neighbour(prox
         wait_for(lambda: leaf(alpha, "move/state") == "undone", "the undo", seconds=25, pause=0.3)
         stays(bravo.holds, "bravo's address", 3, 0.3)
         assert "from master to" not in bravo.log()[seen:]
-    with clients(alpha.switch, ADDRESS) as ask:
-        assert set(ask("open")) == {"bravo"}
+    with Client(alpha.switch, ADDRESS) as client:
+        assert set(client.open()) == {"bravo"}

@@ -10,10 +10,11 @@ from ncclient.xml_ import to_ele
 from cli import noria
 from daemon import Daemon, nacm
 from kit.access import GROUPS, USERS
-from kit.pairs import ADDRESS, Director, directors, instance
+from kit.nodes import ADDRESS, Member
+from kit.pairs import directors, instance
 from netconf import wait_for
 
-Pair = list[Director]
+Pair = list[Member]
 
 WEB = "set virtual-server web "
 VRRP = "set vrrp instance web "
@@ -84,24 +85,24 @@ def fixture_members(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pair]:
 
 
 @pytest.fixture(name="alpha")
-def fixture_alpha(members: Pair) -> Iterator[Director]:
+def fixture_alpha(members: Pair) -> Iterator[Member]:
     yield members[0]
     members[0].do("discard")
 
 
-def say(member: Director, *commands: str) -> str:
+def say(member: Member, *commands: str) -> str:
     """Return the output of the last command, on one line."""
     outputs = [member.do(*command.split()) for command in commands]
     return " ".join(outputs[-1].split())
 
 
 @pytest.mark.parametrize("edit", SLIPS)
-def test_a_slip_is_a_loss(alpha: Director, edit: str) -> None:
+def test_a_slip_is_a_loss(alpha: Member, edit: str) -> None:
     said = say(alpha, edit, "validate")
     assert SLIPS[edit] in said.partition("Loss:")[2], said
 
 
-def test_an_alternative_name_is_no_interface_for_vrrp(alpha: Director) -> None:
+def test_an_alternative_name_is_no_interface_for_vrrp(alpha: Member) -> None:
     alpha.node.ip("link property add dev eth0 altname enp0s4")
     for edit in (VRRP + "track-interface", VRRP + "virtual-address 198.51.100.77/24 dev",
                  "set vrrp sync-group all member web track-interface"):
@@ -110,7 +111,7 @@ def test_an_alternative_name_is_no_interface_for_vrrp(alpha: Director) -> None:
         assert "only as eth0" in said
 
 
-def test_an_interface_that_keepalived_creates_is_not_missing(alpha: Director) -> None:
+def test_an_interface_that_keepalived_creates_is_not_missing(alpha: Member) -> None:
     own = "set vrrp instance own "
     assert say(alpha, own + "interface eth0 vrid 9 virtual-mac interface mine",
                own + "virtual-address 192.0.2.98/24 interface mine",
@@ -118,7 +119,7 @@ def test_an_interface_that_keepalived_creates_is_not_missing(alpha: Director) ->
 
 
 @pytest.mark.parametrize("edit", HARMLESS)
-def test_a_harmless_change_is_no_loss(alpha: Director, edit: str) -> None:
+def test_a_harmless_change_is_no_loss(alpha: Member, edit: str) -> None:
     said = say(alpha, edit, "validate")
     assert "Loss" not in said and all(part in said for part in HARMLESS[edit]), said
     assert HARMLESS[edit] or said == "The candidate is valid."
@@ -132,7 +133,7 @@ def test_a_harmless_change_is_no_loss(alpha: Director, edit: str) -> None:
      False),
     (REAL + "maintenance order drain; "
      "delete virtual-server web real-server 10.0.0.2:80 maintenance", False)])
-def test_a_drained_server_replaces_no_other(alpha: Director, edit: str, is_loss: bool) -> None:
+def test_a_drained_server_replaces_no_other(alpha: Member, edit: str, is_loss: bool) -> None:
     say(alpha, WEB + "real-server 10.0.0.2:80 maintenance order drain", "commit")
     said = say(alpha, *edit.split("; "), "validate")
     say(alpha, "discard", "delete virtual-server web real-server 10.0.0.2:80", "commit")
@@ -143,7 +144,7 @@ def test_a_drained_server_replaces_no_other(alpha: Director, edit: str, is_loss:
     (REAL + "health check port tcp", "does not run",
      "delete virtual-server web real-server 10.0.0.1:80 health"),
     (VRRP + "track-agent weight -20", "will move nothing", "delete vrrp instance web track-agent")])
-def test_a_setting_without_effect_is_a_note(alpha: Director, edit: str, note: str,
+def test_a_setting_without_effect_is_a_note(alpha: Member, edit: str, note: str,
                                             undo: str) -> None:
     assert note in say(alpha, edit, "commit")
     wait_for(lambda: alpha.noria("status").status == 0, "a well status", pause=0.2)
@@ -152,7 +153,7 @@ def test_a_setting_without_effect_is_a_note(alpha: Director, edit: str, note: st
     assert "no effect" not in alpha.noria("status").out
 
 
-def test_a_ring_address_is_only_for_its_owner_and_stays(alpha: Director) -> None:
+def test_a_ring_address_is_only_for_its_owner_and_stays(alpha: Member) -> None:
     def addresses() -> str:
         return subprocess.check_output([*alpha.node.prefix, "ip", "address"], text=True)
 

@@ -6,10 +6,10 @@ import pytest
 from ncclient.operations import RPCError
 from ncclient.xml_ import to_ele
 
-from group import Network
 from group_sync import in_sync
 from kit.limits import met, setting, state
 from kit.logins import fixture_users  # noqa: F401 (a fixture)
+from kit.networks import Network
 from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
 
 pytestmark = pytest.mark.sanitized

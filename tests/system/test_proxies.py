@@ -10,11 +10,13 @@ import sys
 import pytest
 
 from daemon import SOURCE
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync
-from kit.ansible_modules import Node
-from kit.pairs import ADDRESS, directors, refusal
-from kit.proxies import NETWORK6, clients, commit_example, start_proxy, wait_for_master
+from kit.ansible_modules import ManagedAgent
+from kit.clients import Client
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import ADDRESS
+from kit.pairs import directors, refusal
+from kit.proxies import NETWORK6, commit_example, start_proxy, wait_for_master
 from netconf import stays, wait_for
 from sync_table import SYNC_GROUP, make_entry
 from vrrp import run
@@ -33,14 +35,14 @@ def read_set_up(member, address=ADDRESS):
 
 def describe_tables(*members):
     script = "hostname; ipvsadm -Ln; ipvsadm -Lnc; ss -tn"
-    return "".join(run(*member.node.prefix, "sh", "-c", script) for member in members)
+    return "".join(member.node.run("sh", "-c", script) for member in members)
 
 
 def clear_tables(*members):
     """With IPv6, IPVS would hold on to eth0, and the kernel could not delete the namespaces."""
     for member in members:
         member.stop()
-        run(*member.node.prefix, "ipvsadm", "-C")
+        member.node.run("ipvsadm", "-C")
 
 
 def read_drains(member):
@@ -61,25 +63,26 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
         start_proxy(alpha)
         start_proxy(bravo)
         address = commit_example(alpha, bravo, family)
-        ask = stack.enter_context(clients(alpha.switch, address))
+        client = stack.enter_context(Client(alpha.switch, address))
         wait_for_master(alpha, bravo)
         for member, other in ((alpha, bravo), (bravo, alpha)):
-            before = ask("open")
+            before = client.open()
             assert set(before[-24:]) == {"alpha", "bravo"}
             named = f"{before.count(member.name)} connections to the real server"
             wait_for(lambda: named in refusal(member, "group", "maintenance", "--timeout", "2s"),
                      "the command to name the connections")
-            assert ask("open") == before + 24 * [other.name]
-            rest = ask(f"close {member.name}")
+            assert client.open() == before + 24 * [other.name]
+            rest = client.leave(member.name)
             done = member.noria("group", "maintenance", "--timeout", "30s")
             assert done.status == 0, describe_tables(alpha, bravo)
 
             member.stop_service()
             member.power_off()
-            run(*member.node.prefix, "sh", "-ec", f"ip address flush to {address}; ipvsadm -C; "
-                "ip route flush table local proto 110; "
-                "sysctl -qw net.ipv4.conf.all.arp_ignore=0 net.ipv4.conf.all.arp_announce=0")
-            assert ask("open") == rest + 24 * [other.name]
+            member.node.run("sh", "-ec", f"ip address flush to {address}; ipvsadm -C; "
+                            "ip route flush table local proto 110; "
+                            "sysctl -qw net.ipv4.conf.all.arp_ignore=0 "
+                            "net.ipv4.conf.all.arp_announce=0")
+            assert client.open() == rest + 24 * [other.name]
             start_proxy(member)
             member.start()
             assert read_set_up(member, address) == {"ipv4": (True, 1, 2),
@@ -87,9 +90,9 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
             member.wait_for_present(alpha, bravo)
             member.do("group", "take-back")
             wait_for_master(alpha, bravo)
-            wait_for(lambda: run(*alpha.node.prefix, "ipvsadm", "-Sn").count("-w 1") == 4,
+            wait_for(lambda: alpha.node.run("ipvsadm", "-Sn").count("-w 1") == 4,
                      "all real servers", pause=0.5)
-            assert ask() == rest + 24 * [other.name]
+            assert client.ask() == rest + 24 * [other.name]
         for member in (alpha, bravo):
             with member.session() as session:
                 alarms = session.get("alarms/alarm-list/alarm/alarm-type-id")
@@ -99,9 +102,9 @@ def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
 
 def read_own_routes(member):
     """The number of routes for the node's own clients, and accept_local."""
-    routes = run(*member.node.prefix, *"ip route show table local proto 110".split())
+    routes = member.node.run(*"ip route show table local proto 110".split())
     return (len(routes.splitlines()),
-            int(run(*member.node.prefix, "sysctl", "-n", "net.ipv4.conf.all.accept_local")))
+            int(member.node.run("sysctl", "-n", "net.ipv4.conf.all.accept_local")))
 
 
 @pytest.mark.release
@@ -111,15 +114,15 @@ def test_traffic_of_the_master_reaches_both_proxies_on_both_ports(tmp_path, fami
     with directors(tmp_path, null=False) as (alpha, bravo):
         for member in (alpha, bravo):
             start_proxy(member)
-            run(*member.node.prefix, "sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1")
+            member.node.run("sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1")
         address = commit_example(alpha, bravo, family)
         wait_for_master(alpha, bravo)
         source = "" if family == "ipv4" else f"{NETWORK6}11"
         for port in (80, 443):
-            with clients(alpha.node, address, port, source) as ask:
-                assert set(ask("open")) == {"alpha", "bravo"}
-            with clients(bravo.node, address, port) as ask:
-                assert set(ask("open")) == {"bravo"}
+            with Client(alpha.node, address, port, source) as client:
+                assert set(client.open()) == {"alpha", "bravo"}
+            with Client(bravo.node, address, port) as client:
+                assert set(client.open()) == {"bravo"}
         clear_tables(alpha, bravo)
 
 
@@ -132,7 +135,7 @@ def test_traffic_outlives_a_maintenance_without_multicast_by_the_tunnel(tmp_path
     run("modprobe", "vxlan")
     with directors(tmp_path, null=False) as (alpha, bravo):
         alpha.switch.ip("link set switch0 type bridge mcast_snooping 0")
-        ports = run(*alpha.switch.prefix, *"ip -br link show master switch0".split())
+        ports = alpha.switch.run(*"ip -br link show master switch0".split())
         for port in re.findall(r"^[^@ ]+", ports, re.M):
             alpha.switch.ip(f"link set {port} type bridge_slave mcast_flood off")
         for member, other in ((alpha, bravo), (bravo, alpha)):
@@ -147,22 +150,22 @@ def test_traffic_outlives_a_maintenance_without_multicast_by_the_tunnel(tmp_path
         alpha.commit("set vrrp instance web keep-connections sync0")
         wait_for(lambda: not is_unheard(), "the note to go", pause=1)
         wait_for_master(alpha, bravo)
-        with clients(alpha.switch, ADDRESS, 443) as ask:
-            assert set(ask("open")) == {"alpha", "bravo"}
+        with Client(alpha.switch, ADDRESS, 443) as client:
+            assert set(client.open()) == {"alpha", "bravo"}
             assert "443" in refusal(alpha, "group", "maintenance", "--timeout", "5s")
-            ask("open")
-            rest = ask("close alpha")
+            client.open()
+            rest = client.leave("alpha")
             alpha.do("group", "maintenance", "--timeout", "30s")
-            assert ask() == rest
+            assert client.ask() == rest
             alpha.do("group", "take-back")
             wait_for_master(alpha, bravo)
-            assert ask() == rest
+            assert client.ask() == rest
 
 
 def send_stale_connection(sender, receiver):
     """Give a backup's IPVS an open connection to its own proxy, for which no socket exists."""
     entry = make_entry(0, ADDRESS, receiver.address, flags=3)  # direct routing
-    run(*sender.node.prefix, sys.executable, "-c", f"""
+    sender.node.run(sys.executable, "-c", f"""
 import socket
 out = socket.socket(type=socket.SOCK_DGRAM)
 out.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton({sender.address!r}))
@@ -176,14 +179,14 @@ def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp
     with directors(tmp_path, null=False) as (alpha, bravo), contextlib.ExitStack() as stack:
         start_proxy(alpha)
         start_proxy(bravo)
-        ask = stack.enter_context(clients(alpha.switch, commit_example(alpha, bravo, "ipv4")))
+        client = stack.enter_context(Client(alpha.switch, commit_example(alpha, bravo, "ipv4")))
         wait_for_master(alpha, bravo)
         wait_for(lambda: send_stale_connection(alpha, bravo), "the stale connection", pause=0.5)
         bravo.do("group", "maintenance", "--timeout", "20s")
         bravo.do("group", "take-back")
         wait_for_master(alpha, bravo)
 
-        assert "alpha" in ask("open")
+        assert "alpha" in client.open()
         command = stack.enter_context(concurrent.futures.ThreadPoolExecutor()).submit(
             refusal, alpha, "group", "maintenance")
         wait_for(lambda: "connections" in (alpha.status().findtext("maintenance/remaining") or ""),
@@ -197,8 +200,8 @@ def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp
 @pytest.mark.kernel
 def test_proxies_get_and_lose_what_direct_routing_needs(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo):
-        run(*bravo.node.prefix, "sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=2",
-            "net.ipv4.conf.all.arp_announce=1")
+        bravo.node.run("sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=2",
+                       "net.ipv4.conf.all.arp_announce=1")
         alpha.commit(f"set virtual-server web address {ADDRESS}:80 forwarding-method dr "
                      f"local-real-server true real-server {alpha.address}:80")
         assert (read_set_up(alpha), read_set_up(bravo)) == ((True, 1, 2), (True, 2, 2))
@@ -264,7 +267,7 @@ def test_ansible_waits_for_the_drain_of_a_maintenance_and_keeps_its_own(pair):
     """No IPVS counts the connections here, so the drain never ends."""
     alpha, _ = pair
     task = {"reason": "patch", "timeout": 1, "force": False}
-    with Node(alpha).session() as session:
+    with ManagedAgent(alpha).session() as session:
         with pytest.raises(Failure, match=f"the real server {alpha.address} port 80 of web"):
             duty.change(session, {**task, "state": "maintenance"}, False)
         drain = collections.defaultdict(lambda: None, task, order="drain", address=alpha.address)

@@ -9,11 +9,11 @@ import subprocess
 
 import pytest
 
-from kit.pairs import (ADDRESS, SECOND, SERVICE, fixture_pair, instance,  # noqa: F401 (a fixture)
-                       refusal)
+from kit.hosts import program
+from kit.nodes import ADDRESS, SECOND, SERVICE
+from kit.pairs import fixture_pair, instance, refusal  # noqa: F401 (a fixture)
 from netconf import stays, wait_for
 from verdict import Verdict
-from vrrp import Node
 
 pytestmark = pytest.mark.engine("keepalived")
 
@@ -75,7 +75,7 @@ def test_readiness_guards_each_planned_move(pair):
     bravo.wait_until("ready", alpha)
     bravo.keeps_serving()
     alpha.do("group", "take-back", "--force")
-    wait_for(lambda: Node(1, alpha).state() == "master", "the forced move", pause=0.2)
+    wait_for(lambda: alpha.vrrp_state() == "master", "the forced move", pause=0.2)
 
 
 @pytest.mark.parametrize("grouped", [False, True])
@@ -88,7 +88,7 @@ def test_readiness_holds_preemption_back_and_somebody_serves(pair, grouped):
     alpha.stop_service()
     bravo.comes_to_serve()
     alpha.start()
-    wait_for(lambda: Node(1, alpha).state() == "backup", "keepalived", pause=0.2)
+    wait_for(lambda: alpha.vrrp_state() == "backup", "keepalived", pause=0.2)
     bravo.keeps_serving()
     alpha.restart()
     bravo.stop()
@@ -99,7 +99,7 @@ def test_readiness_holds_preemption_back_and_somebody_serves(pair, grouped):
         alpha.comes_to_serve(SECOND)
     else:
         bravo.power_off()
-        wait_for(lambda: Node(1, alpha).state() == "master", "the last member", pause=0.2)
+        wait_for(lambda: alpha.vrrp_state() == "master", "the last member", pause=0.2)
 
 
 def test_readiness_is_tracked_only_by_the_setting(pair):
@@ -107,7 +107,7 @@ def test_readiness_is_tracked_only_by_the_setting(pair):
     alpha.stop_service()
     alpha.wait_until("not-ready")
     wait_for(lambda: "service-outage" in bravo.noria("group").out, "the outage", pause=1)
-    assert Node(1, alpha).state() == "master"
+    assert alpha.vrrp_state() == "master"
     alpha.commit("set vrrp instance web track-readiness true preempt enabled false",
                  "set vrrp agent-hold-time 2")
     bravo.comes_to_serve()
@@ -159,7 +159,7 @@ def test_readiness_leaves_out_a_virtual_server_that_is_down_everywhere(pair):
     alpha.stop_service()
     bravo.comes_to_serve()
     alpha.start()
-    wait_for(lambda: Node(1, alpha).state() == "backup", "keepalived", pause=0.2)
+    wait_for(lambda: alpha.vrrp_state() == "backup", "keepalived", pause=0.2)
     bravo.keeps_serving()
     assert "alpha is not ready" in refusal(bravo, "group", "hand-over")
     alpha.start_service()
@@ -176,7 +176,7 @@ def test_readiness_leaves_one_holder_when_the_keepalived_of_the_master_hangs(pai
     bravo.comes_to_serve()
     serves = "service[name='web']/member[name='alpha']/serves"
     wait_for(lambda: bravo.status().findtext(serves) == "false", "alpha's new role", pause=0.2)
-    assert Node(1, alpha).state() == "fault"
+    assert alpha.vrrp_state() == "fault"
     assert "keepalived has not answered" in alpha.noria("status", COLUMNS="400").out
     bravo.do(*"set --member alpha vrrp instance web priority 50".split())
     assert "is stopped or hangs" in refusal(bravo, "commit")
@@ -202,7 +202,7 @@ def test_readiness_keeps_a_member_out_through_commits_and_a_boot(pair, command):
         wait_for(lambda: "away, maintenance" in bravo.noria("group").out, "its state", pause=0.5)
         assert bravo.noria("status").status == 0
     alpha.start()
-    wait_for(lambda: Node(1, alpha).state("new") == "fault", "keepalived", pause=0.2)
+    wait_for(lambda: alpha.vrrp_state("new") == "fault", "keepalived", pause=0.2)
     bravo.keeps_serving(SECOND)
     assert not bravo.alarms()
     if command == "maintenance":
@@ -271,30 +271,24 @@ def moves(*members):
 
 def test_readiness_moves_nothing_for_a_fault_that_the_standby_has_not_noticed_yet(pair):
     alpha, bravo = pair
-    minor = ["/usr/bin/python3", "-Sc", SERVICE.replace("80", "81")]
+    minor = SERVICE.replace("80", "81")
     alpha.commit("set vrrp instance web track-readiness true",
                  f"set virtual-server minor address {ADDRESS}:81 real-server 192.0.2.200:81",
                  "set virtual-server minor health delay-loop 300ms warmup 0 check port tcp",
                  "set --member bravo virtual-server minor health delay-loop 1h")
 
-    with subprocess.Popen([*alpha.switch.prefix, *minor]) as server:
-        try:
-            bravo.restart()
-            bravo.wait_until("ready", alpha)
-            before = moves(*pair)
-        finally:
-            server.kill()
+    with program(alpha.switch, minor):
+        bravo.restart()
+        bravo.wait_until("ready", alpha)
+        before = moves(*pair)
     bravo.wait_until("not-ready", alpha)
     stays(alpha.holds, "the master", 5, 0.3)
     alpha.commit("set --member bravo virtual-server minor health delay-loop 300ms",
                  "set --member alpha virtual-server minor health delay-loop 1h")
     alpha.wait_until("not-ready")
-    with subprocess.Popen([*alpha.switch.prefix, *minor]) as server:
-        try:
-            alpha.wait_until("ready")
-            stays(alpha.holds, "the master", 5, 0.3)
-        finally:
-            server.kill()
+    with program(alpha.switch, minor):
+        alpha.wait_until("ready")
+        stays(alpha.holds, "the master", 5, 0.3)
     assert moves(*pair) == before
 
 
@@ -360,7 +354,7 @@ def test_readiness_keeps_a_member_that_has_met_nobody_from_preempting(pair):
     rule = "rule {} ipproto udp dport 5415 blackhole"
     alpha.node.ip(rule.format("add"))
     alpha.start()
-    wait_for(lambda: Node(1, alpha).state() == "backup", "keepalived", pause=0.2)
+    wait_for(lambda: alpha.vrrp_state() == "backup", "keepalived", pause=0.2)
     bravo.keeps_serving()
     assert "has met no member" in alpha.noria("group", COLUMNS="400").out
     alpha.restart()
@@ -390,7 +384,7 @@ def test_take_back_is_not_refused_when_no_master_is_left(pair):
     bravo.kill()
     wait_for(lambda: "away" in alpha.noria("group").out, "bravo to be away", pause=0.5)
     assert "is not ready" in refusal(alpha, "group", "take-back")
-    Node(bravo.number, bravo).kill_keepalived()
+    bravo.kill_keepalived()
     wait_for(lambda: "vrrp-successor-lost" in alpha.alarms(), "the alarm", pause=1)
     alpha.noria("group", "take-back")
     wait_for(alpha.holds, "the address", pause=0.2)

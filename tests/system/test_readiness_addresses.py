@@ -2,11 +2,10 @@
 
 import pytest
 
-from ecmp import REALS, Site, count_lost, shell, talking
-from group import wait_until_whole
+from ecmp import REALS, Site, count_lost, talking
+from kit.nodes import wait_until_whole
 from kit.pairs import not_forwarding, wait_for_guards, wait_for_readiness
 from netconf import stays, wait_for
-from vrrp import Node
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -21,7 +20,7 @@ TRACK = "set virtual-server web bind-address track-readiness {}\ncommit\n"
 
 
 def holders(site, address=BOUND):
-    return [one for one in site.directors if shell(one.node, f"ip -o address show to {address}")]
+    return [one for one in site.directors if one.node.shell(f"ip -o address show to {address}")]
 
 
 def reasons(member):
@@ -31,9 +30,9 @@ def reasons(member):
 
 def wait_until_served_by(site, member, address=BOUND):
     """The router keeps a neighbour for an hour, so only an announcement makes it follow."""
-    mac = shell(member.node, "ip -br link show eth0").split()[2]
+    mac = member.node.shell("ip -br link show eth0").split()[2]
     wait_for(lambda: holders(site, address) == [member], f"{member.name} to hold it", pause=0.2)
-    wait_for(lambda: mac in shell(site.router, f"ip neigh show {address}"), "the announcement")
+    wait_for(lambda: mac in site.router.shell(f"ip neigh show {address}"), "the announcement")
     assert count_lost(site.connect(3, BOUND)) == 0
 
 
@@ -43,8 +42,8 @@ def fixture_site(tmp_path_factory):
     with Site(tmp_path_factory.mktemp("site"), 2) as site:
         alpha, bravo = site.directors
         site.reals[0].ip(f"address add {BOUND}/32 dev lo")
-        shell(site.router, "sysctl -w net.ipv4.neigh.eth0.base_reachable_time_ms=3600000 "
-              "net.ipv4.neigh.eth0.delay_first_probe_time=3600")
+        site.router.shell("sysctl -w net.ipv4.neigh.eth0.base_reachable_time_ms=3600000 "
+                          "net.ipv4.neigh.eth0.delay_first_probe_time=3600")
         alpha.do("configure", text=WEB)
         with talking(site.connect(5, BOUND)) as losses:
             bravo.join(alpha)
@@ -142,16 +141,15 @@ def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
 
 def test_readiness_moves_a_bound_address_with_the_gateway_of_its_real_servers(site, pair):
     holder, other = pair
-    nodes = [Node(one.number, one) for one in pair]
     for one in pair:
-        shell(one.node, "sysctl -w net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 "
-              "net.ipv4.conf.eth0.send_redirects=0")
+        one.node.shell("sysctl -w net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 "
+                       "net.ipv4.conf.eth0.send_redirects=0")
     site.reals[0].ip("route add 198.51.100.0/24 via 192.0.2.90")
     try:
         holder.do("configure", text="set virtual-server web forwarding-method nat\n"
                   "set vrrp instance gate interface eth0 vrid 51 virtual-address 192.0.2.90/24\n"
                   f"set --member {holder.name} vrrp instance gate priority 150\ncommit\n")
-        wait_for(lambda: [node.state("gate") for node in nodes] == ["master", "backup"],
+        wait_for(lambda: [one.vrrp_state("gate") for one in pair] == ["master", "backup"],
                  "the election", pause=0.5)
         wait_until_served_by(site, holder)
         holder.do("group", "hand-over")
@@ -194,7 +192,7 @@ def test_no_check_starts_from_a_virtual_address(site, pair, address, real, placi
                   "check port tcp\ncommit\n")
         wait_for(lambda: " up " in holder.noria("servers", "own").out, "a check", pause=0.5)
         for one in pair:
-            assert f"src {bare} " not in shell(one.node, f"ip route get {real.strip('[]')}")
+            assert f"src {bare} " not in one.node.shell(f"ip route get {real.strip('[]')}")
         assert count_lost(site.connect(3, bare)) == 0
     finally:
         pair[0].do("configure", text="delete vrrp instance own\n" * ("vrrp" in placing)
@@ -224,7 +222,7 @@ def test_a_virtual_address_that_is_alone_in_its_subnet_is_diagnosed(site, pair):
                "tcp\ncommit\n")
         wait_for(lambda: "from the virtual address" in holder.alarms().get("check-degraded", ""),
                  "the alarm", pause=1)
-        assert "10.7.0.101" in shell(holder.node, "ipvsadm -Sn")
+        assert "10.7.0.101" in holder.node.shell("ipvsadm -Sn")
         out = holder.noria("diagnose", "alone", COLUMNS="400").out
         assert "give the node its own address in that subnet" in out
         assert "check that it runs" not in out

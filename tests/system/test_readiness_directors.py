@@ -1,16 +1,14 @@
 """A director takes the address when it forwards, and knows the open connections. Real IPVS."""
 
-import contextlib
-import subprocess
-
 import pytest
 
-from bridge_hosts import REAL
-from kit.failover import (commit, fixture_ask, host, runs_daemon, serving,  # noqa: F401 (a fixture)
-                          wait_for_master)
-from kit.pairs import (ADDRESS, fixture_gateways, instance, refusal,  # noqa: F401 (a fixture)
-                       set_forwarding)
-from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
+from kit.clients import Client
+from kit.failover import (commit, fixture_client, host, runs_daemon,  # noqa: F401 (a fixture)
+                          serving, wait_for_master)
+from kit.hosts import program
+from kit.nodes import ADDRESS
+from kit.pairs import fixture_gateways, instance, refusal, set_forwarding  # noqa: F401 (a fixture)
+from kit.vrrp_nodes import REAL, fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
 from sync_table import peer_answers
 
@@ -23,27 +21,21 @@ set director main sync-daemon vrrp-instance web
 set director main sync-daemon master interface eth0
 set director main sync-daemon backup interface eth0
 """
-IDLE = f"""
-import socket, sys
-connections = [socket.create_connection(("{ADDRESS}", 81)) for _ in range(40)]
-print(flush=True)
-sys.stdin.read()
-"""
 
 
-def test_readiness_has_a_new_director_learn_the_connections_first(nodes, bridge, ask):
+def test_readiness_has_a_new_director_learn_the_connections_first(nodes, bridge, client):
     first, second = (nodes(number, null=False) for number in (1, 2))
     with host(bridge, "real", REAL) as name, serving(name):
         commit(second, SYNCHRONISED)
         wait_for(lambda: runs_daemon(second, "master"), "the first master", pause=0.5)
-        assert ask("connect 30") == 8
-        stays(lambda: ask("count") == 8, "the connections", 4, 1)  # their start has been sent
+        assert client.keep_busy() == 8
+        stays(lambda: client.count() == 8, "the connections", 4, 1)  # their start has been sent
         second.daemon.stop()  # nobody answers the request for the table, as with version 0.3.0
         commit(first, SYNCHRONISED, "set vrrp instance web priority 150 initial-state master\n")
         stays(lambda: not first.holds(), "the master", 15, 1)
         second.daemon.start()
         wait_for_master(first, second)
-        assert ask("count") == ask("count") == 8
+        assert client.count() == client.count() == 8
 
 
 def test_readiness_refuses_a_take_back_without_forwarding(gateways):
@@ -66,20 +58,12 @@ def test_readiness_refuses_a_take_back_without_forwarding(gateways):
 # Clients that send a single SYN each, as forged ones do.
 SCAN = f"""
 import socket, time
+print(flush=True)
 while not time.sleep(0.1):
     with socket.socket() as client:
         client.setblocking(False)
         client.connect_ex(("{ADDRESS}", 80))
 """
-
-
-@contextlib.contextmanager
-def scan(member):
-    with subprocess.Popen([*member.switch.prefix, "/usr/bin/python3", "-Sc", SCAN]) as clients:
-        try:
-            yield
-        finally:
-            clients.kill()
 
 
 def serve_web(gateways, *more):
@@ -108,7 +92,7 @@ def test_traffic_decides_no_move_and_lifts_no_guard(gateways, method, status):
     alpha, bravo = gateways
     serve_web(gateways, OFTEN, f"set virtual-server web forwarding-method {method}",
               "set commit-policy refuse-loss true")
-    with scan(alpha):
+    with program(alpha.switch, SCAN):
         await_silence(alpha)
         assert alpha.noria("status").status == status
         assert ("critical" in alpha.noria("alarms").out) == (method == "nat")
@@ -130,7 +114,7 @@ def test_missing_replies_end_when_the_clients_go_to_another_member(gateways):
     serve_web(gateways, "set director main reconciliation interval 3s",
               *instance("other", 52, "192.0.2.101"),
               "set virtual-server other address 192.0.2.101:80 real-server 198.51.100.21:80")
-    with scan(alpha):
+    with program(alpha.switch, SCAN):
         await_silence(alpha)
         alpha.do("fail-over", "web")
     assert bravo.holds()
@@ -148,7 +132,7 @@ def test_a_watch_takes_a_guess_only_after_a_new_method(gateways, before, change,
     alpha, _ = gateways
     serve_web(gateways, OFTEN, f"set virtual-server web forwarding-method {before}")
     alpha.do("set", "virtual-server", "web", *change.split())
-    with scan(alpha):
+    with program(alpha.switch, SCAN):
         done = alpha.noria("commit", "--watch", COLUMNS="400")
         assert (done.status == 0) == is_kept, done
         assert is_kept or "rolled back" in done.err
@@ -171,9 +155,7 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
                  "set director main parameters sloppy-tcp false")
     wait_for(alpha.holds, "the master", pause=0.5)
     bravo.wait_until("ready", alpha)
-    with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc", IDLE],
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
-        client.stdout.readline()
+    with Client(alpha.switch, ADDRESS, 81).connect(40):
         wait_for(lambda: "bravo knows" in alpha.noria("diagnose", "web", COLUMNS="400").out,
                  "the warning", pause=1)
         wait_for(lambda: not peer_answers(alpha), "the silence", pause=0.5)
@@ -183,21 +165,6 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
         wait_for(lambda: peer_answers(alpha), "an answer", pause=0.5)
         assert "bravo knows" not in alpha.noria("diagnose", "web", COLUMNS="400").out
         assert "may reset" not in alpha.do("group", "hand-over")
-
-
-# One connection that stays open. After a line of input, six clients send a single SYN each.
-KNOCKING = f"""
-import socket, sys
-kept = socket.create_connection(("{ADDRESS}", 81))
-print(flush=True)
-input()
-for _ in range(6):
-    with socket.socket() as client:
-        client.setblocking(False)
-        client.connect_ex(("{ADDRESS}", 81))
-print(flush=True)
-sys.stdin.read()
-"""
 
 
 @pytest.mark.release
@@ -210,12 +177,9 @@ def test_slips_of_the_method_are_not_blamed_on_the_sync_daemons(gateways):
                  "set vrrp instance web virtual-address 198.51.100.100/24 interface eth1",
                  "set vrrp instance web keep-connections eth1")
     wait_for(alpha.holds, "the master", pause=0.5)
-    with subprocess.Popen([*alpha.switch.prefix, "/usr/bin/python3", "-Sc", KNOCKING], text=True,
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
-        assert client.stdout.readline()
+    with Client(alpha.switch, ADDRESS, 81).connect() as client:
         alpha.commit("set virtual-server web forwarding-method dr")
-        print(file=client.stdin, flush=True)
-        assert client.stdout.readline()
+        client.knock(6)
         bravo.wait_until("ready", alpha)
         for member in gateways:
             found = member.noria("diagnose", "web", COLUMNS="400").out

@@ -4,8 +4,8 @@ import contextlib
 
 import pytest
 
-from group import GROUP
-from kit.pairs import ADDRESS, fixture_pair  # noqa: F401 (a fixture)
+from kit.nodes import ADDRESS, GROUP
+from kit.pairs import fixture_pair  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
 
 pytestmark = pytest.mark.engine("keepalived")

@@ -6,8 +6,8 @@ import signal
 import pytest
 
 from ecmp import (ADDRESS, ADDRESS_SIX, REALS, Site, carried, count_lost, recipe_of, set_reachable,
-                  shell, talking, warnings_of_move, with_quick_retry)
-from group import wait_until_whole
+                  talking, warnings_of_move, with_quick_retry)
+from kit.nodes import wait_until_whole
 from kit.pairs import not_forwarding, wait_for_guards, wait_for_readiness
 from netconf import stays, wait_for
 from verdict import Verdict
@@ -66,7 +66,7 @@ def diagnosis(member):
 def configure_bird(site, member, text):
     """The timers must stay as they are, because bird restarts a session whose timers change."""
     (site.folder / f"{member.name}.conf").write_text(with_quick_retry(text))
-    shell(member.node, f"birdc -s {site.folder}/{member.name}.ctl configure")
+    member.node.shell(f"birdc -s {site.folder}/{member.name}.ctl configure")
 
 
 @pytest.mark.release
@@ -85,13 +85,13 @@ def test_readiness_lets_a_director_join_while_a_real_server_is_dead(site, direct
     """The dead server is in bravo's table until its check has failed, which takes seconds."""
     alpha, bravo = directors
     bravo.stop()
-    shell(bravo.node, "ip route flush table 110; ipvsadm -C")  # as a boot does
+    bravo.node.shell("ip route flush table 110; ipvsadm -C")  # as a boot does
     site.network.switch.ip("link set to-web0 nomaster")
     try:
         for one in directors:
             one.node.ip(f"neighbour flush to {REALS[0]}")
         site.wait_for_hops(alpha)
-        wait_for(lambda: REALS[0] not in shell(alpha.node, "ipvsadm -Sn"), "the check", pause=0.5)
+        wait_for(lambda: REALS[0] not in alpha.node.shell("ipvsadm -Sn"), "the check", pause=0.5)
         connections = site.connect(40)
         with talking(connections) as losses:
             bravo.start()
@@ -100,7 +100,7 @@ def test_readiness_lets_a_director_join_while_a_real_server_is_dead(site, direct
     finally:
         site.network.switch.ip("link set to-web0 master switch0")
     wait_until_whole(alpha, bravo)
-    wait_for(lambda: all(REALS[0] in shell(one.node, "ipvsadm -Sn") for one in directors),
+    wait_for(lambda: all(REALS[0] in one.node.shell("ipvsadm -Sn") for one in directors),
              "the real server's return", pause=0.5)
 
 
@@ -157,7 +157,7 @@ def test_a_route_that_no_member_announces_is_an_outage(site, directors):
         for one in directors:
             wait_for_status(one, "critical", "service-unserved")
             assert "not exported, offered" in one.noria("servers").out
-            assert ADDRESS in shell(one.node, "ip route show table 110")
+            assert ADDRESS in one.node.shell("ip route show table 110")
     for one in directors:
         wait_for_status(one, "well")
 
@@ -201,7 +201,7 @@ def fixture_uplinks(site, directors):
 def test_a_move_warns_that_it_takes_the_last_route_of_a_neighbour(site, directors, uplinks):
     alpha, bravo = directors
     assert warnings_of_move(alpha) == ""
-    shell(bravo.node, f"birdc -s {site.folder}/bravo.ctl disable bgp3")
+    bravo.node.shell(f"birdc -s {site.folder}/bravo.ctl disable bgp3")
     wait_for(lambda: f"route to {ADDRESS} from the neighbour 192.0.2.253" in
              warnings_of_move(alpha), "the warning")
     assert warnings_of_move(bravo) == ""
@@ -225,7 +225,7 @@ def test_a_lost_session_is_a_warning_until_it_is_disabled(site, directors, uplin
         wait_for_status(alpha, "well")
         restart(bravo)
         wait_for_status(bravo, "warning", "routing-session-down")
-        shell(bravo.node, f"birdc -s {site.folder}/bravo.ctl disable bgp3")
+        bravo.node.shell(f"birdc -s {site.folder}/bravo.ctl disable bgp3")
         wait_for_status(bravo, "well")
 
 
@@ -326,9 +326,9 @@ def test_readiness_covers_an_agent_that_dies_as_its_route_returns(site, director
         site.wait_for_hops(alpha)
         wait_for_guards(bravo)
         bravo.do("resume", "--director")
-    wait_for(lambda: shell(bravo.node, "ip route show table 110"), "the route", pause=0.01)
+    wait_for(lambda: bravo.node.shell("ip route show table 110"), "the route", pause=0.01)
     bravo.kill()
-    wait_for(lambda: not shell(bravo.node, "ip route show table 110"), "the guard", pause=0.5)
+    wait_for(lambda: not bravo.node.shell("ip route show table 110"), "the guard", pause=0.5)
     bravo.start()
     wait_until_whole(alpha, bravo)
     alpha.do("configure", text=TRACK.format("false"))

@@ -5,9 +5,9 @@ import shutil
 import pytest
 
 from daemon import SOURCE
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, servers
 from kit.device_groups import SECOND, links
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from netconf import wait_for
 
 pytestmark = pytest.mark.smoke

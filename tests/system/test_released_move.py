@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from daemon import SOURCE
-from kit.pairs import director_network
+from kit.networks import Network
 from kit.planned_moves import REBOOTED, is_back, leaf, wait_for_leaf
 from netconf import wait_for
 
@@ -18,7 +18,7 @@ CASES = [*(pytest.param(folder, marks=pytest.mark.release) for folder in RELEASE
 @pytest.fixture(name="pair", params=CASES, ids=lambda folder: folder.stem)
 def fixture_pair(request, tmp_path):
     """Two members with the recorded state folders. Their agents do not run yet."""
-    with director_network(tmp_path) as network:
+    with Network(tmp_path, client=True) as network:
         pair = network.add(), network.add()
         for member in pair:
             shutil.copytree(request.param / member.name, member.state)

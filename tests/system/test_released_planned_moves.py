@@ -7,7 +7,8 @@ import pytest
 
 from cli import environment
 from group_sync import in_sync
-from kit.pairs import ADDRESS, SECOND, instance
+from kit.nodes import ADDRESS, SECOND
+from kit.pairs import instance
 from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
                           install)
 from move_clients import MAINTENANCE, TAKE_BACK, by_collection, by_command, by_netconf

@@ -2,8 +2,9 @@
 
 import pytest
 
-from group import Network
-from kit.pairs import ADDRESS, instance
+from kit.networks import Network
+from kit.nodes import ADDRESS
+from kit.pairs import instance
 from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, V0_6_0,  # noqa: F401 (a fixture)
                           fixture_pair, install)
 from netconf import wait_for

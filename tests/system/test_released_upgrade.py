@@ -12,7 +12,8 @@ from cli import environment
 from daemon import AGENT, PERMIT_ADMIN, make_user
 from group_sync import SYNC, edit, in_sync
 from kit.group_orders import agree
-from kit.pairs import ADDRESS, instance
+from kit.nodes import ADDRESS
+from kit.pairs import instance
 from kit.upgrades import (LAST, OWN_SYSTEM, RARE, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
                           install)
 from netconf import wait_for

@@ -4,9 +4,9 @@ import re
 
 from group_sync import in_sync
 from kit.group_orders import agree
-from kit.pairs import SECOND, fixture_pair, instance  # noqa: F401 (a fixture)
+from kit.nodes import SECOND
+from kit.pairs import fixture_pair, instance  # noqa: F401 (a fixture)
 from netconf import wait_for
-from vrrp import Node
 
 
 def changes_of_state(members):
@@ -33,7 +33,7 @@ def test_rename_in_a_group_moves_no_address(pair):
     alpha.stop_service()
     bravo.comes_to_serve()
     bravo.comes_to_serve(SECOND)
-    wait_for(lambda: Node(1, alpha).state("front") == "backup", "alpha to be a backup", pause=0.2)
+    wait_for(lambda: alpha.vrrp_state("front") == "backup", "alpha to be a backup", pause=0.2)
     bravo.keeps_serving()
     before = changes_of_state(pair)
     alpha.commit("rename vrrp instance front outer", "rename vrrp sync-group both all",
@@ -41,7 +41,7 @@ def test_rename_in_a_group_moves_no_address(pair):
     bravo.keeps_serving()
     bravo.keeps_serving()
     assert changes_of_state(pair) == before
-    assert [Node(one.number, one).state("outer") for one in pair] == ["backup", "master"]
+    assert [one.vrrp_state("outer") for one in pair] == ["backup", "master"]
     alpha.start_service()
     alpha.comes_to_serve()
 

@@ -4,9 +4,9 @@ import time
 
 import pytest
 
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from kit.clocks import YEAR, own_clock, seconds_of
 from kit.group_orders import ONE, TWO, WEB, agree, give
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from kit.steering import act, order_of
 from netconf import stays, wait_for
 

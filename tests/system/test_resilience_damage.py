@@ -5,8 +5,8 @@ import re
 import pytest
 
 from cli import noria
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from kit.commands import do
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from kit.snmp import wait_for_snmp
 from kit.steering import order_instance
 from netconf import wait_for

@@ -7,11 +7,11 @@ import pytest
 
 from cli import noria
 from faults import steps_traced
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import in_sync, obey
 from kit.commands import do
 from kit.disks import Disk
 from kit.group_orders import ONE, WEB, agree
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from kit.snmp import wait_for_snmp
 from kit.steering import act, order_of
 from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)

@@ -8,8 +8,8 @@ import re
 import pytest
 
 from daemon import AGENT
-from group import wait_until_whole
 from group_sync import DELETE, edit, in_sync, item, running
+from kit.nodes import wait_until_whole
 from netconf import wait_for
 from restconf import DATA, settings
 from restconf_group import users, wired_pair

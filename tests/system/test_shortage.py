@@ -10,8 +10,9 @@ import pytest
 from director import director, directors, run
 from firewall import Clients
 from health import check, health, status
+from kit.hosts import entered
 from netconf import servers, wait_for
-from nftables import TCP, V4, inside, ip, reset, sysctl, virtual
+from nftables import TCP, V4, ip, reset, sysctl, virtual
 from verdict import Verdict, wait_until_well
 
 pytestmark = [pytest.mark.kernel, pytest.mark.usefixtures("ipvs"),
@@ -81,7 +82,7 @@ def test_each_director_has_its_conntrack(session, clients, netns):
     session.set(directors(director("blue", netns("blue"))) + servers(virtual("web")))
     with contextlib.ExitStack() as stack:
         limit(stack, CONNTRACK + "max", 1000)
-        with inside("blue"), socket.socket(type=socket.SOCK_DGRAM) as sender:
+        with entered("blue"), socket.socket(type=socket.SOCK_DGRAM) as sender:
             run("iptables-legacy", "-A", *TRACK)
             for port in range(20000, 20950):
                 sender.sendto(b"!", ("127.0.0.1", port))

@@ -4,12 +4,13 @@ import pytest
 
 import agentx_master as agentx
 from daemon import AGENT, nacm
-from group import Network
 from group_sync import DELETE, SYNC, bare, edit, in_sync, running, server, weight
 from kit.device_groups import value
+from kit.networks import Network
+from kit.nodes import Member
 from kit.snmp import NORIA, REAL, behind, run
 from netconf import wait_for
-from vrrp import VRRP, Node, instance, vrrp
+from vrrp import VRRP, instance, vrrp
 
 WEB = "/noria-vrrp:vrrp/instance[name='web']/"
 ENABLED, PRIORITY, WEIGHT = f"{NORIA}.4.1.1.3.1", f"{NORIA}.4.1.1.8.1", f"{REAL}.8.1.1"
@@ -30,9 +31,6 @@ ACCESS = f"""<snmp-agent xmlns="{AGENT}">
 def fixture_network(tmp_path_factory):
     with Network(tmp_path_factory.mktemp("moves")) as network:
         yield network
-        for member in network.members:
-            member.stop()
-            Node(member.number, member).kill_keepalived()
 
 
 @pytest.fixture(scope="module", name="members")
@@ -81,9 +79,7 @@ def own_values(member):
 
 
 def wait_for_master(pair, master):
-    def holds(member):
-        return "192.0.2.100/" in run(*member.node.prefix, "ip", "address").stdout
-    wait_for(lambda: list(filter(holds, pair)) == [master], f"the address on {master.name}")
+    wait_for(lambda: list(filter(Member.holds, pair)) == [master], f"the address on {master.name}")
 
 
 def test_the_other_member_serves_an_instance_that_one_has_disabled(pair):

@@ -7,9 +7,10 @@ import subprocess
 import pytest
 
 from daemon import nacm
-from ecmp import socket_in
-from group import fixture_group_factory, wait_until_whole  # noqa: F401 (a fixture)
 from group_sync import in_sync
+from kit.hosts import socket_in
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
+from kit.nodes import wait_until_whole
 from kit.snmp_traps import fixture_daemon, self_test  # noqa: F401 (a fixture)
 from kit.snmp_users import agent
 from netconf import RpcError, wait_for

@@ -10,8 +10,8 @@ import paramiko
 import pytest
 
 from daemon import AGENT, PERMIT_ADMIN
-from group import fixture_group_factory  # noqa: F401 (a fixture)
 from group_sync import call, edit
+from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from kit.notifications import self_test
 from kit.ssh import PASSWORD, fixture_daemon, fixture_keys  # noqa: F401 (fixtures)
 from netconf import BASE, wait_for

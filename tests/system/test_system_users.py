@@ -13,8 +13,9 @@ import pytest
 import cli
 import sanitizer
 from daemon import AGENT, nacm
-from group import Member, Network
 from group_sync import in_sync
+from kit.networks import Network
+from kit.nodes import Member
 from kit.ssh import hash_of, keygen
 from netconf import BASE, SERVERS, real, server, servers, wait_for
 from playbooks import fleet_player, play_of

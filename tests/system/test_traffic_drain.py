@@ -2,14 +2,17 @@
 
 import collections
 import contextlib
+import socket
 
 import pytest
 
-from kit.pairs import ADDRESS, directors, refusal
-from kit.proxies import clients, commit_example, start_proxy, start_python, wait_for_master
+from kit.clients import Client
+from kit.hosts import socket_in
+from kit.nodes import ADDRESS
+from kit.pairs import directors, refusal
+from kit.proxies import commit_example, start_proxy, wait_for_master
 from netconf import stays, wait_for
 from sync_table import peer_answers
-from vrrp import run
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -41,13 +44,6 @@ print(flush=True)
 sys.stdin.read()
 """
 
-IDLE_CLIENT = """
-import socket, sys
-client = socket.create_connection((sys.argv[1], int(sys.argv[2])), 30)
-print(flush=True)
-sys.stdin.read()
-"""
-
 Proxies = collections.namedtuple("Proxies", "alpha bravo address stack")
 
 
@@ -61,21 +57,14 @@ def fixture_proxies(tmp_path, request):
         yield Proxies(alpha, bravo, address, stack)
 
 
-def start(stack, node, text, *arguments):
-    process = stack.enter_context(start_python(node, text, *arguments))
-    stack.callback(process.kill)
-    process.stdout.readline()
-    return process
-
-
 def read_answers(process):
     print(file=process.stdin, flush=True)
     return set(process.stdout.readline().split())
 
 
 def unties(member):
-    return run(*member.node.prefix, "sysctl", "-n",
-               "net.ipv4.vs.expire_quiescent_template").strip() == "1"
+    return member.node.run("sysctl", "-n",
+                           "net.ipv4.vs.expire_quiescent_template").strip() == "1"
 
 
 def test_traffic_of_udp_senders_and_sticky_clients_leaves_in_a_maintenance(proxies):
@@ -85,17 +74,17 @@ def test_traffic_of_udp_senders_and_sticky_clients_leaves_in_a_maintenance(proxi
                  "forwarding-method dr local-real-server true "
                  f"real-server {alpha.address}:514 real-server {bravo.address}:514")
     for member in (alpha, bravo):
-        start(stack, member.node, UDP_SERVER, ADDRESS)
-    senders = start(stack, alpha.switch, UDP_SENDERS, ADDRESS)
+        member.node.start(UDP_SERVER, ADDRESS)
+    senders = alpha.switch.start(UDP_SENDERS, ADDRESS)
     assert read_answers(senders) == {"alpha", "bravo"}
-    ask = stack.enter_context(clients(alpha.switch, ADDRESS))
-    before = ask("open")
+    client = stack.enter_context(Client(alpha.switch, ADDRESS))
+    before = client.open()
     member, other = (alpha, bravo) if before[0] == "alpha" else (bravo, alpha)
 
     assert "still has" in refusal(member, "group", "maintenance", "--timeout", "2s")
     wait_for(lambda: unties(other), "the parameter", pause=0.3)
-    assert ask("open") == 24 * [member.name] + 24 * [other.name]
-    ask(f"close {member.name}")
+    assert client.open() == 24 * [member.name] + 24 * [other.name]
+    client.leave(member.name)
     assert "may reset" not in member.do("group", "maintenance", "--timeout", "30s")
     assert read_answers(senders) == {other.name}
     wait_for(lambda: not unties(alpha) and not unties(bravo), "the old parameter", pause=0.3)
@@ -103,12 +92,12 @@ def test_traffic_of_udp_senders_and_sticky_clients_leaves_in_a_maintenance(proxi
 
 @pytest.mark.release
 def test_traffic_of_other_sticky_clients_is_named_before_a_maintenance(proxies):
-    alpha, _, _, stack = proxies
+    alpha = proxies.alpha
     alpha.commit("set virtual-server web persistence timeout 600",
                  f"set virtual-server log address {ADDRESS}:514 protocol udp forwarding-method dr "
                  "real-server 192.0.2.77:514", "set virtual-server log persistence timeout 600")
-    stack.enter_context(start_python(alpha.switch, "import socket; socket.socket(type=socket."
-                                     f"SOCK_DGRAM).sendto(b'?', ('{ADDRESS}', 514))")).wait()
+    with socket_in(alpha.switch, socket.AF_INET, socket.SOCK_DGRAM) as sender:
+        sender.sendto(b"?", (ADDRESS, 514))
     assert "sessions" not in alpha.do("call", "begin-maintenance", "dry-run", "true")
     alpha.commit("set virtual-server log real-server 192.0.2.77:514 weight 0")
     assert "end the sessions of log" in alpha.do("call", "begin-maintenance", "dry-run", "true")
@@ -120,23 +109,23 @@ def test_traffic_of_sticky_clients_stays_on_its_new_server_after_a_take_back(pro
     alpha, bravo, _, stack = proxies
     alpha.commit("set virtual-server web persistence timeout 600")
     alpha.do("drain", "--host", bravo.address, "--wait")
-    ask = stack.enter_context(clients(alpha.switch, ADDRESS))
-    assert set(ask("open")) == {"alpha"}
-    ask("close alpha")
+    client = stack.enter_context(Client(alpha.switch, ADDRESS))
+    assert set(client.open()) == {"alpha"}
+    client.leave("alpha")
     alpha.do("resume", "--host", bravo.address)
     alpha.do("group", "maintenance")
-    assert set(ask("open")) == {"bravo"}
+    assert set(client.open()) == {"bravo"}
     assert "has no real server for new clients" in alpha.do("drain", "--force", "--host",
                                                             bravo.address)
     alpha.do("resume", "--host", bravo.address)
     alpha.do("group", "take-back")
-    assert set(ask("open")) == {"bravo"}
+    assert set(client.open()) == {"bravo"}
 
 
 @pytest.mark.release
 def test_traffic_that_still_drains_keeps_the_maintenance_through_a_slow_boot(proxies):
     alpha, bravo, _, stack = proxies
-    stack.enter_context(clients(alpha.switch, ADDRESS))("open")
+    stack.enter_context(Client(alpha.switch, ADDRESS)).open()
     assert "still has" in refusal(alpha, "group", "maintenance", "--timeout", "6s")
     alpha.stop()
     alpha.cut()
@@ -148,8 +137,8 @@ def test_traffic_that_still_drains_keeps_the_maintenance_through_a_slow_boot(pro
 
 def connect_beside_ipvs(proxies, member, port):
     """Hold a connection to a port without a virtual server. Return how a warning names it."""
-    start(proxies.stack, member.node, LISTENER, port)
-    start(proxies.stack, member.switch, IDLE_CLIENT, proxies.address, port)
+    member.node.start(LISTENER, port)
+    proxies.stack.enter_context(Client(member.switch, proxies.address, port)).connect()
     return f"{proxies.address} port {port}. That port has no virtual server"
 
 
@@ -173,7 +162,7 @@ def test_traffic_without_connection_sync_gets_a_warning_from_each_move(proxies):
     for away, back in (("fail-over", "resume"), ("group hand-over", "group take-back")):
         wait_for_master(alpha, bravo)
         for command in (away, back):
-            start(stack, alpha.switch, IDLE_CLIENT, ADDRESS, "80")
+            stack.enter_context(Client(alpha.switch, ADDRESS)).connect()
             assert "may reset the open connections of web" in alpha.do(*command.split()), command
     wait_for_master(alpha, bravo)
     assert "may reset" not in bravo.do("group", "hand-over") + bravo.do("group", "take-back")
@@ -186,10 +175,10 @@ def test_traffic_gets_a_warning_if_the_sync_daemons_follow_another_master(proxie
                  "set vrrp instance other interface eth0 vrid 52 keep-connections eth0 "
                  "virtual-address 192.0.2.101/24",
                  "set --member bravo vrrp instance other priority 150")
-    wait_for(lambda: "192.0.2.101/" in run(*bravo.node.prefix, "ip", "address")
-             and "192.0.2.101/" not in run(*alpha.node.prefix, "ip", "address")
+    wait_for(lambda: "192.0.2.101/" in bravo.node.run("ip", "address")
+             and "192.0.2.101/" not in alpha.node.run("ip", "address")
              and peer_answers(alpha), "the other master", pause=0.5)
-    start(stack, alpha.switch, IDLE_CLIENT, ADDRESS, "80")
+    stack.enter_context(Client(alpha.switch, ADDRESS)).connect()
     assert "may reset the open connections of web" in alpha.do("group", "hand-over")
 
 
@@ -199,8 +188,8 @@ def test_traffic_gets_a_warning_if_the_sync_daemons_follow_another_master(proxie
 def test_traffic_that_ipvs_has_forgotten_holds_a_maintenance_up(proxies, name):
     member = getattr(proxies, name)
     proxies.alpha.commit("set director main timeouts tcp 3s")
-    count = proxies.stack.enter_context(clients(member.switch, proxies.address))("open").count(name)
-    wait_for(lambda: "ESTABLISHED" not in run(*member.node.prefix, "ipvsadm", "-Lnc"),
+    count = proxies.stack.enter_context(Client(member.switch, proxies.address)).open().count(name)
+    wait_for(lambda: "ESTABLISHED" not in member.node.run("ipvsadm", "-Lnc"),
              "IPVS to forget the connections", pause=0.5)
     done = member.noria("group", "maintenance", "--timeout", "5s")
     assert done.status == 1 and f"{count} connections to the real server" in done.err, done
@@ -211,9 +200,9 @@ def test_traffic_that_ipvs_has_forgotten_holds_a_maintenance_up(proxies, name):
 @pytest.mark.packet_filter
 def test_traffic_that_a_dnat_takes_from_ipvs_is_named(proxies):
     alpha, _, _, stack = proxies
-    run(*alpha.node.prefix, *"iptables-legacy -t nat -A PREROUTING -p tcp --dport 80 -j DNAT "
-        f"--to-destination {alpha.address}:80".split())
-    start(stack, alpha.switch, IDLE_CLIENT, ADDRESS, "80")
+    alpha.node.run(*"iptables-legacy -t nat -A PREROUTING -p tcp --dport 80 -j DNAT "
+                   f"--to-destination {alpha.address}:80".split())
+    stack.enter_context(Client(alpha.switch, ADDRESS)).connect()
     assert f"{ADDRESS} port 80. A DNAT rule" in alpha.do("group", "maintenance")
 
 
@@ -222,7 +211,7 @@ def test_traffic_stays_sticky_if_the_operator_says_so(proxies):
     alpha, _, _, stack = proxies
     alpha.commit("set virtual-server web persistence timeout 600",
                  "set director main parameters expire-quiescent-template false")
-    ask = stack.enter_context(clients(alpha.switch, ADDRESS))
-    member = getattr(proxies, ask("open")[0])
+    client = stack.enter_context(Client(alpha.switch, ADDRESS))
+    member = getattr(proxies, client.open()[0])
     assert "still has" in refusal(member, "group", "maintenance", "--timeout", "4s")
-    assert set(ask("open")) == {member.name}
+    assert set(client.open()) == {member.name}

@@ -5,14 +5,14 @@ import struct
 
 import pytest
 
-from bridge_hosts import REAL
 from cli import noria
 from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows
 from kit.connection_sync import (INSTANCE, LARGE, PREFERRED, WEB,  # noqa: F401 (a fixture)
                                  find_learning, fixture_waiting)
 from kit.failover import commit, inside, runs_daemon
-from kit.pairs import ADDRESS, directors, instance, refusal
-from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
+from kit.nodes import ADDRESS
+from kit.pairs import directors, instance, refusal
+from kit.vrrp_nodes import REAL, fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
 from vrrp import ADDRESS as VIRTUAL
 from vrrp import run

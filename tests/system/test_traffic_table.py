@@ -5,15 +5,14 @@ import socket
 
 import pytest
 
-from bridge_hosts import REAL
 from cli import noria
 from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows
 from kit.connection_sync import (ADDRESS6, CLIENT, INSTANCE, LARGE, PREFERRED, find_learning,
                                  read_counters)
 from kit.failover import KEEPING, commit, host, inside, runs_daemon
-from kit.vrrp_nodes import fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
+from kit.hosts import entered
+from kit.vrrp_nodes import REAL, fixture_bridge, fixture_nodes  # noqa: F401 (fixtures)
 from netconf import stays, wait_for
-from sync_table import entered
 from vrrp import ADDRESS, run
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]

@@ -15,7 +15,7 @@ from kit.pairs import directors, refusal
 from kit.planned_moves import leaf
 from move_clients import TAKE_BACK, by_collection
 from netconf import RpcError, wait_for
-from vrrp import VRRP, Node, action, instance, vrrp
+from vrrp import VRRP, action, instance, vrrp
 
 pytestmark = pytest.mark.engine("keepalived")
 
@@ -135,7 +135,7 @@ def test_a_burst_of_changes_asks_for_few_dumps(members):
         return int(re.search(r"wchar: (\d+)", status.read_text())[1])
 
     before = count_written()
-    Node(alpha.number, alpha).kill_keepalived()
+    alpha.kill_keepalived()
     wait_for(lambda: bravo.log().count("from backup to master") >= 100, "the takeover", pause=0.3)
     assert count_written() - before < 10 << 20, "a dump and its record have 0.3 MiB"
 

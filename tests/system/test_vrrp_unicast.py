@@ -11,7 +11,6 @@ import pytest
 
 from kit.pairs import directors
 from netconf import stays, wait_for
-from vrrp import Node
 
 pytestmark = pytest.mark.engine("keepalived")
 
@@ -57,7 +56,7 @@ def add_address(member, family, flag=""):
 
 
 def state(member):
-    return Node(member.number, member).state()
+    return member.vrrp_state()
 
 
 def wait_for_state(member, wanted):

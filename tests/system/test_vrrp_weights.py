@@ -3,7 +3,8 @@
 import pytest
 
 from kit.keepalived_import import convert, router, script
-from kit.pairs import ADDRESS, SECOND, directors, instance
+from kit.nodes import ADDRESS, SECOND
+from kit.pairs import instance, shared_members
 from netconf import wait_for
 
 pytestmark = pytest.mark.engine("keepalived")
@@ -35,10 +36,7 @@ CASES = {
 }
 
 
-@pytest.fixture(name="members", scope="module")
-def fixture_members(tmp_path_factory):
-    with directors(tmp_path_factory.mktemp("pair")) as members:
-        yield members
+fixture_members = shared_members("members")
 
 
 @pytest.fixture(name="pair")

@@ -13,7 +13,7 @@ import pytest
 
 import cli
 from daemon import USER, free_port
-from kit.ansible_modules import Node as Play
+from kit.ansible_modules import ManagedAgent as Play
 from kit.pairs import fixture_pair  # noqa: F401 (a fixture)
 from kit.watches import (SLOW_SCRIPT, SOON, commit, error_of,  # noqa: F401 (fixtures)
                          find_way_back, fixture_node, fixture_started, is_on_trial)

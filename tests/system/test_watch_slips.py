@@ -9,9 +9,10 @@ import yaml
 
 from cli import Terminal
 from group_sync import call, edit, in_sync
-from kit.ansible_modules import Node
+from kit.ansible_modules import ManagedAgent
 from kit.group_orders import agree
-from kit.pairs import ADDRESS, fixture_pair, refusal  # noqa: F401 (a fixture)
+from kit.nodes import ADDRESS
+from kit.pairs import fixture_pair, refusal  # noqa: F401 (a fixture)
 from kit.watches import HISTORY, commit, is_on_trial
 from netconf import SERVERS, real, server, servers, wait_for
 
@@ -91,7 +92,7 @@ def test_a_named_loss_is_refused_until_it_is_accepted(pair):
     assert text in reply and "in the candidate" in reply
     task = "virtual-server: [{name: web, port: 8080}]"
     with pytest.raises(Failure, match="accept_loss"):
-        Node(alpha).apply(task)
+        ManagedAgent(alpha).apply(task)
     alpha.do(*loss.split())
     assert "--accept-loss" in refusal(alpha, "commit", "--yes")
     assert "8080" not in bravo.do("config")
@@ -102,7 +103,7 @@ def test_a_named_loss_is_refused_until_it_is_accepted(pair):
     terminal.end()
     assert "no longer be served" in commit(alpha, f"rollback {good}", "delete vrrp", watch=None)
     alpha.commit(f"rollback {good}")
-    with Node(alpha).session() as session:
+    with ManagedAgent(alpha).session() as session:
         result = configuration.apply(session, yaml.safe_load(task), "merged", None,
                                      Terms(accept_loss=True))
     assert text in " ".join(result["warnings"])
@@ -210,8 +211,8 @@ def test_the_command_and_the_collection_ask_for_a_watch(pair):
     alpha, _ = pair
     alpha.commit("set virtual-server web health retry 3")
     with pytest.raises(Failure, match="rolled back"):
-        Node(alpha).apply("virtual-server: [{name: web, health: {check: "
-                          "[{name: port, connect-port: 81}]}}]", watched=True)
+        ManagedAgent(alpha).apply("virtual-server: [{name: web, health: {check: "
+                                  "[{name: port, connect-port: 81}]}}]", watched=True)
     alpha.do(*WRONG_PORT.split())
     assert "--no-watch" in refusal(alpha, "commit", "--watch")
     alpha.do(*WRONG_PORT.replace("81", "80").split())
@@ -229,9 +230,9 @@ def test_a_slip_fails_its_task_on_a_host_that_comes_late(pair, terms):
                  "set vrrp instance web track-script proxy weight -60")
     slip = "vrrp: {script: [{name: proxy, command: /usr/bin/false}]}"
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        first = pool.submit(Node(alpha).apply, slip, **terms)
+        first = pool.submit(ManagedAgent(alpha).apply, slip, **terms)
         wait_for(lambda: first.done() or is_on_trial(bravo), "the trial")
-        second = pool.submit(Node(bravo).apply, slip, **terms)
+        second = pool.submit(ManagedAgent(bravo).apply, slip, **terms)
     for task in (first, second):
         assert "script proxy" in str(task.exception())
     assert "/usr/bin/false" not in alpha.do("config")

@@ -6,8 +6,8 @@ import pytest
 
 import rig
 import slips
-from group import Namespaces
-from kit.pairs import ADDRESS, directors, set_forwarding
+from kit.nodes import ADDRESS
+from kit.pairs import GATEWAY, directors, set_forwarding
 
 WEB, VRRP, SCRIPT = "set virtual-server web", "set vrrp instance web", "set vrrp script proxy"
 CHECK, REALS = f"{WEB} health check page", ["198.51.100.21:80", "198.51.100.22:80"]
@@ -111,6 +111,7 @@ HTTP = """
 import contextlib, socket
 listener = socket.create_server(("", 80))
 seen, hanging = set(), []
+print(flush=True)
 while True:
     with contextlib.suppress(OSError), listener.accept()[0] as client:
         client.settimeout(1)
@@ -152,22 +153,14 @@ def fixture_proxy(tmp_path_factory):
 @pytest.fixture(name="balancers", scope="module")
 def fixture_balancers(tmp_path_factory):
     with directors(tmp_path_factory.mktemp("directors"), null=False, links=2) as (alpha, bravo):
-        real = Namespaces("real")
-        alpha.switch.ip(f"link add real type veth peer name eth0 netns {real.holder.pid}",
-                        "link set real master switch1 up")
-        real.ip(*(f"address add {each[:-3]}/24 dev eth0" for each in (*REALS, SPARE)),
-                "link set eth0 up", "route add default via 198.51.100.100")
+        alpha.switch.add_host("real", *(each[:-3] for each in (*REALS, SPARE)), link=1,
+                              gateway=GATEWAY).start(HTTP)
         set_forwarding(alpha, 1)
         set_forwarding(bravo, 1)
-        with subprocess.Popen([*real.prefix, "/usr/bin/python3", "-Sc", HTTP]) as service:
-            try:
-                alpha.commit(*(f"{WEB} address {ADDRESS}:80 real-server {each}" for each in REALS),
-                             f"{CHECK} http url /health", *INSTANCE,
-                             f"{VRRP} virtual-address 198.51.100.100/24 interface eth1")
-                yield operate(bravo, f"http://{ADDRESS}/health")
-            finally:
-                service.kill()
-        real.end()
+        alpha.commit(*(f"{WEB} address {ADDRESS}:80 real-server {each}" for each in REALS),
+                     f"{CHECK} http url /health", *INSTANCE,
+                     f"{VRRP} virtual-address {GATEWAY}/24 interface eth1")
+        yield operate(bravo, f"http://{ADDRESS}/health")
 
 
 @rows(PROXY_SLIPS, 3)

@@ -4,7 +4,7 @@ import concurrent.futures
 
 import pytest
 
-from cli import noria
+from deploy import run
 from health import QUICK, Listener, check, checked, health
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
@@ -49,12 +49,6 @@ def expect(session, status, words):
         lost = verdict.find("quorum-lost")
         return verdict.status == status and lost and words in lost.text
     wait_for(is_reached, f"the status {status}: {words}")
-
-
-def run(daemon, line, status=0):
-    done = noria(daemon, *line.split(), COLUMNS="400")
-    assert done.status == status, done
-    return done.out + done.err
 
 
 @pytest.mark.sanitized

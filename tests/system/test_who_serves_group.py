@@ -2,7 +2,8 @@
 
 import pytest
 
-from kit.pairs import ADDRESS, directors, instance, refusal
+from kit.nodes import ADDRESS
+from kit.pairs import directors, instance, refusal
 from netconf import wait_for
 from verdict import Verdict
 

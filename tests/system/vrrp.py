@@ -1,7 +1,6 @@
 """Virtual routers in the tests: their configuration, and nodes that are namespaces."""
 
 import os
-import signal
 import subprocess
 
 VRRP = "urn:noria:yang:noria-vrrp"
@@ -42,25 +41,13 @@ class Node:
         return f"inet {address}/" in run("ip", "-n", self.name, "addr", "show")
 
     def keepalived(self):
-        """Identifier of its keepalived, or None."""
-        try:
-            return int((self.daemon.run / "vrrp" / "keepalived.pid").read_text())
-        except (OSError, ValueError):
-            return None
+        return self.daemon.keepalived()
 
     def kill_keepalived(self):
-        """At once; to end in good order takes it seconds."""
-        for name in ("keepalived.pid", "vrrp.pid"):
-            try:
-                os.kill(int((self.daemon.run / "vrrp" / name).read_text()), signal.SIGKILL)
-            except (OSError, ValueError):
-                pass
+        self.daemon.kill_keepalived()
 
     def state(self, name="web"):
-        with self.daemon.session() as session:
-            names = session.get("vrrp/instance/name")
-            states = session.get("vrrp/instance/state")
-        return dict(zip(names, states)).get(name)
+        return self.daemon.vrrp_state(name)
 
     def set(self, content):
         with self.daemon.session() as session:

@@ -19,7 +19,7 @@ WEB = """virtual-server:
 - {name: mail, address: "192.0.2.25:25"}"""
 
 
-class Node:
+class ManagedAgent:
     def __init__(self, daemon):
         self.daemon = daemon
 
@@ -59,4 +59,4 @@ class Node:
 @pytest.fixture(name="node")
 def fixture_node(daemon_factory, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", cli.CACHE.name)
-    return Node(daemon_factory(null="all"))
+    return ManagedAgent(daemon_factory(null="all"))

@@ -1,14 +1,13 @@
 """A pair of directors that carries requests while a playbook runs."""
 
-import contextlib
 import subprocess
 
 import pytest
 
 import cli
 from daemon import AGENT, PERMIT_ADMIN, make_user
-from group import Namespaces
-from kit.pairs import directors, instance, set_forwarding
+from kit.hosts import start_python
+from kit.pairs import GATEWAY, directors, instance, set_forwarding
 from kit.traffic import CLEANUP, set_up_network
 from netconf import wait_for
 from playbooks import calm_settings, fleet_player, host
@@ -29,7 +28,9 @@ class Handler(socketserver.StreamRequestHandler):
                 if line == b"\\r\\n":
                     self.wfile.write(b"HTTP/1.0 200 OK\\r\\nContent-Length: 0\\r\\n\\r\\n")
 socketserver.ThreadingTCPServer.daemon_threads = True
-socketserver.ThreadingTCPServer(("", 80), Handler).serve_forever()
+server = socketserver.ThreadingTCPServer(("", 80), Handler)
+print(flush=True)
+server.serve_forever()
 """
 
 # Keeps each connection for so many requests, until its input ends. Prints who answers.
@@ -55,20 +56,14 @@ commit
 """
 
 
-def python(namespace, *arguments, **options):
-    return subprocess.Popen(["ip", "netns", "exec", namespace, "/usr/bin/python3", "-Sc",
-                             *arguments], **options)
-
-
 def client(requests):
-    return python("client", CLIENT, str(requests), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                  text=True)
+    return start_python("client", CLIENT, requests)
 
 
 @pytest.fixture(name="play")
 def fixture_play(ipvs, daemon_factory, tmp_path):
     set_up_network()
-    servers = [python(name, SERVER, name, tmp_path / f"{name}.stop") for name in ADDRESSES]
+    servers = [start_python(name, SERVER, name, tmp_path / f"{name}.stop") for name in ADDRESSES]
     daemon = daemon_factory(start=False)
     daemon.config.write_text(daemon.default_configuration(make_user(tmp_path)) + PERMIT_ADMIN)
     daemon.start()
@@ -85,27 +80,19 @@ def fixture_play(ipvs, daemon_factory, tmp_path):
     yield play
     for server in servers:
         server.kill()
-        server.wait()
+        server.communicate()
     subprocess.run(["sh", "-c", CLEANUP], check=True)
 
 
 @pytest.fixture(name="pair")
 def fixture_pair(tmp_path):
     """Two members in front of two real servers of nat. Alpha is master."""
-    with contextlib.ExitStack() as ends:
-        alpha, bravo = ends.enter_context(directors(tmp_path, null=False, links=2,
-                                                    configuration=PERMIT_ADMIN))
+    with directors(tmp_path, null=False, links=2, configuration=PERMIT_ADMIN) as (alpha, bravo):
         with alpha.session() as session:
             session.set(f'<netconf-server xmlns="{AGENT}">{make_user(tmp_path)}</netconf-server>')
         for name, address in ADDRESSES.items():
-            real = Namespaces(name)
-            ends.callback(real.end)
-            alpha.switch.ip(f"link add {name} type veth peer name eth0 netns {real.holder.pid}",
-                            f"link set {name} master switch1 up")
-            real.ip(f"address add {address}/24 dev eth0", "link set eth0 up",
-                    "route add default via 198.51.100.100")
-            ends.callback(ends.enter_context(subprocess.Popen(
-                [*real.prefix, "/usr/bin/python3", "-Sc", SERVER, name, tmp_path / "stop"])).kill)
+            real = alpha.switch.add_host(name, address, link=1, gateway=GATEWAY)
+            real.start(SERVER, name, tmp_path / "stop")
         for member in (alpha, bravo):
             set_forwarding(member, 1)
         alpha.commit(

@@ -5,9 +5,9 @@ import socket
 
 import pytest
 
-from bridge_hosts import REAL
 from kit.failover import host, inside
-from sync_table import entered
+from kit.hosts import entered
+from kit.vrrp_nodes import REAL
 from verdict import Verdict
 from vrrp import ADDRESS, run
 

@@ -6,6 +6,7 @@ import threading
 
 import pytest
 
+from kit.hosts import start_python
 from netconf import real, server, servers, wait_for
 
 WEB, OTHER = ("198.51.100.80", 80), ("198.51.100.81", 80)
@@ -42,6 +43,4 @@ def fixture_busy(ipvs, daemon):
 
 
 def connect(count=24):
-    return subprocess.Popen(["ip", "netns", "exec", "client", "/usr/bin/python3", "-Sc", CLIENTS,
-                             str(count)],
-                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    return start_python("client", CLIENTS, count)

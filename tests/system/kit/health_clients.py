@@ -37,7 +37,7 @@ ROWS = {
 }
 
 
-class Pair:
+class CheckAndClient:
     """A check and a client of one server."""
 
     def __init__(self, session, kind, server):

@@ -17,7 +17,6 @@ import pytest
 from daemon import Daemon
 from kit.importer import left, run
 from netconf import wait_for
-from vrrp import Node
 
 LINKS = """ip -batch - <<END
 link set lo up
@@ -159,7 +158,7 @@ def fixture_agent(tmp_path_factory):
     daemon = Daemon(tmp_path_factory.mktemp("agent"), null="all", prefix=ISOLATED).start()
     yield daemon
     daemon.stop()
-    Node(0, daemon).kill_keepalived()
+    daemon.kill_keepalived()
 
 
 @contextlib.contextmanager

@@ -11,7 +11,8 @@ import pytest
 from daemon import SOURCE, YANG_DIRS
 from debian_releases import Debian
 from group_sync import edit
-from kit.pairs import ADDRESS, director_network
+from kit.networks import Network
+from kit.nodes import ADDRESS
 
 THIS_TREE, LAST = None, "last"
 V0_6_0 = "daa3727b"  # too old for a group with this tree, but a single node may come from it
@@ -41,7 +42,7 @@ def install(member, release, debian):
 @pytest.fixture(name="pair")
 def fixture_pair(release, before, tmp_path):
     """A group of two members that run a release on the Debian `before`."""
-    with director_network(tmp_path) as network:
+    with Network(tmp_path, client=True) as network:
         alpha, bravo = pair = network.add(), network.add()
         for member in pair:
             install(member, release, before)

@@ -8,6 +8,29 @@ from netconf import wait_for
 from vrrp import Node, instance, run
 
 ALARMS = "alarms/alarm-list/alarm/alarm-type-id"
+REAL = "10.9.0.21"  # the address of a real server
+
+
+def port_of(name):
+    return f"h{name[:5]}{os.getpid()}"
+
+
+def add_host(bridge, name, address):
+    """Add a named namespace to the bridge. Return its port there."""
+    port = port_of(name)
+    run("ip", "netns", "add", name)
+    run("ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", name)
+    run("ip", "link", "set", port, "master", bridge, "up")
+    for command in (["link", "set", "lo", "up"], ["link", "set", "eth0", "up"],
+                    ["addr", "add", f"{address}/24", "dev", "eth0"]):
+        run("ip", "-n", name, *command)
+    return port
+
+
+def remove_host(name):
+    """The link first: that of a namespace that is deleted goes some time later."""
+    run("ip", "link", "del", port_of(name), check=False)  # A test may have deleted it.
+    run("ip", "netns", "del", name)
 
 
 @pytest.fixture(name="bridge")
@@ -26,14 +49,8 @@ def fixture_nodes(daemon_factory, bridge):
 
     def make(number, null="all"):
         node = Node(number, None)
-        port = node.port = f"v{number}-{os.getpid()}"
-        run("ip", "netns", "add", node.name)
+        node.port = add_host(bridge, node.name, f"10.9.0.{10 + number}")
         made.append(node)
-        run("ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", node.name)
-        run("ip", "link", "set", port, "master", bridge, "up")
-        for command in (["link", "set", "lo", "up"], ["link", "set", "eth0", "up"],
-                        ["addr", "add", f"10.9.0.{10 + number}/24", "dev", "eth0"]):
-            run("ip", "-n", node.name, *command)
         node.daemon = daemon_factory(null=null, prefix=["ip", "netns", "exec", node.name])
         return node
 
@@ -42,9 +59,7 @@ def fixture_nodes(daemon_factory, bridge):
         if node.daemon:
             node.daemon.stop()
             node.kill_keepalived()
-        if node.port:
-            run("ip", "link", "del", node.port, check=False)
-        run("ip", "netns", "del", node.name)
+        remove_host(node.name)
 
 
 @pytest.fixture(name="pair")

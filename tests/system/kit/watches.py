@@ -19,7 +19,7 @@ SLOW_SCRIPT = ("set vrrp script proxy command /usr/bin/true interval 2000 fall 3
                "set vrrp instance web track-script proxy weight -60")
 
 
-class Node(Server):
+class WatchedAgent(Server):
     """An agent with a real server that accepts each check, and never answers it."""
 
     def __init__(self, folder):
@@ -54,7 +54,7 @@ class Node(Server):
 
 @pytest.fixture(name="started", scope="module")
 def fixture_started(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("watch")).start()
+    node = WatchedAgent(tmp_path_factory.mktemp("watch")).start()
     yield node
     node.stop()
     node.silent.close()

@@ -1,23 +1,15 @@
-"""Nodes for device groups: agents without engines, each with a network and a host name of its own.
-
-    alpha, bravo = group_factory(2)                 # a group of two
-    alpha, bravo = group_factory(2, joined=False)   # two nodes that know nothing of each other
-
-All are on one bridge, 192.0.2.N/24, and with links=2 on a second one, 198.51.100.N/24.
-"""
+"""A node: an agent with a network and a host name of its own. kit/networks.py makes them."""
 
 import contextlib
-import os
 import pathlib
 import signal
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
-import pytest
-
 import cli
 from daemon import AGENT, Daemon
-from netconf import wait_for
+from kit.hosts import Host
+from netconf import stays, wait_for
 
 GROUP = "urn:noria:yang:noria-device-group"
 NAMES = ["alpha", "bravo", "charlie", "delta", "echo", "foxtrot", "golf", "hotel", "india"]
@@ -27,28 +19,23 @@ NETWORKS = ["192.0.2", "198.51.100"]
 # the same; one that is cut off, after this time.
 PATIENT_MS = 3000
 
+ADDRESS, SECOND = "192.0.2.100", "192.0.2.101"  # virtual addresses
 
-class Namespaces:
-    """A network and a host name, which last as long as a process that holds them."""
-
-    def __init__(self, name):
-        self.holder = subprocess.Popen(
-            ["unshare", "--net", "--uts", "sh", "-c",
-             'echo "$0" > /proc/sys/kernel/hostname || hostname "$0"; echo; exec cat', name],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        assert self.holder.stdout.readline(), "no namespaces"
-        self.prefix = ["nsenter", "--target", str(self.holder.pid), "--net", "--uts"]
-
-    def ip(self, *lines):
-        subprocess.run([*self.prefix, "ip", "-batch", "-"], input="\n".join(lines), text=True,
-                       check=True)
-
-    def end(self):
-        self.holder.communicate()
+# It greets each connection with its host's name, and closes it.
+SERVICE = """
+import contextlib, socket
+listener = socket.create_server(("", 80))
+print(flush=True)
+while True:
+    with contextlib.suppress(OSError), listener.accept()[0] as client:
+        client.sendall(socket.gethostname().encode())
+"""
 
 
 class Member(Daemon):
     """A Daemon (start, stop, kill, session, log) that is a node of its own."""
+
+    service = None  # the process of start_service()
 
     def __init__(self, folder, number, switch, name=None, links=1, configuration="",
                  failure_timeout=PATIENT_MS, null="all"):
@@ -56,7 +43,7 @@ class Member(Daemon):
         self.number, self.switch = number, switch
         self.addresses = [f"{network}.{number}" for network in NETWORKS[:links]]
         self.address = self.addresses[0]
-        self.node = Namespaces(self.name)
+        self.node = Host(self.name)
         holder = self.node.holder.pid
         switch.ip(*(line for link in range(links) for line in (
             f"link add {self.port(link)} type veth peer name eth{link} netns {holder}",
@@ -83,6 +70,9 @@ class Member(Daemon):
         done = self.noria(*arguments, **options)
         assert done.status == 0, f"{self.name}: {arguments}: {done.out}{done.err}"
         return done.out
+
+    def commit(self, *lines):
+        self.do("configure", text="\n".join([*lines, "commit", ""]))
 
     def invite(self, *options):
         """A token."""
@@ -175,56 +165,43 @@ class Member(Daemon):
                     if pathlib.Path(f"/proc/{child}/comm").read_text().strip() == name)
         return pid
 
+    def start_service(self, text=SERVICE):
+        self.service = self.node.start(text)
+
+    def stop_service(self):
+        if self.service:
+            self.service.kill()
+            self.service.communicate()
+        self.service = None
+
+    def wait_until(self, readiness, seen_by=None):
+        path = f"service[name='web']/member[name='{self.name}']/readiness"
+        wait_for(lambda: (seen_by or self).status().findtext(path) == readiness,
+                 f"{self.name} to be {readiness}", pause=0.2)
+
+    def power_off(self):
+        self.kill()
+        self.kill_keepalived()
+        self.node.ip("address flush dev eth0 secondary")
+
+    def holds(self, address=ADDRESS):
+        return bool(self.node.run("ip", "address", "show", "to", address))
+
+    def answerer(self, address=ADDRESS):
+        """The name of the member that serves a client on this member's link, or ''."""
+        return subprocess.run(
+            [*self.switch.prefix, "timeout", "5", "bash", "-c", f"cat </dev/tcp/{address}/80"],
+            capture_output=True, text=True, check=False).stdout
+
+    def comes_to_serve(self, address=ADDRESS):
+        wait_for(lambda: self.answerer(address) == self.name, f"{self.name} to serve", pause=0.2)
+
+    def keeps_serving(self, address=ADDRESS):
+        """For longer than a preemption takes."""
+        stays(lambda: self.answerer(address) == self.name, f"{self.name} serves", 3, 0.3)
+
 
 def wait_until_whole(*members):
     """Wait until each of these members sees all of them, and no others."""
     for member in members:
         member.wait_for_present(*members)
-
-
-class Network:
-    """The bridges, and the nodes on them. Use it as a context manager."""
-
-    member_class = Member
-
-    def __init__(self, folder):
-        if os.geteuid():
-            pytest.skip("nodes need namespaces, and so root")
-        self.folder, self.members = folder, []
-        self.switch = Namespaces("switch")
-        self.switch.ip(*(f"link add switch{link} up type bridge" for link in range(len(NETWORKS))))
-
-    def add(self, **options):
-        """One more node, not started yet. Options are those of Member."""
-        number = len(self.members) + 1
-        self.members.append(
-            self.member_class(self.folder / f"node{number}", number, self.switch, **options))
-        return self.members[-1]
-
-    def __call__(self, count, joined=True, **options):
-        """So many more nodes, started; joined: they are a new group."""
-        members = [self.add(**options).start(wait=False) for _ in range(count)]
-        for member in members:
-            wait_for(member.answers, f"{member.name} to be ready")
-        for member in members[1:] if joined else []:
-            member.join(members[0])
-        if joined and count > 1:
-            wait_until_whole(*members)
-        return members
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *exception):
-        with contextlib.ExitStack() as ends:
-            ends.callback(self.switch.end)
-            for member in self.members:
-                ends.callback(member.node.end)
-                ends.callback(member.stop)
-
-
-@pytest.fixture(name="group_factory")
-def fixture_group_factory(tmp_path):
-    """Import it into a test's file. For a fixture of a whole module, use Network itself."""
-    with Network(tmp_path) as network:
-        yield network
