@@ -16,6 +16,7 @@ from cli import follow_advice
 from daemon import Daemon
 from director import director, directors
 from firewall import OF_A_GROUP, OF_A_PAIR, Clients, diagnosis, firewall_line, list_closed, reaches
+from kit.hosts import socket_in
 from kit.nodes import wait_until_whole
 from netconf import servers, stays, wait_for
 from nftables import TCP, V4, ip, nft, virtual
@@ -160,7 +161,7 @@ def test_a_director_that_drops_all_replies_raises_an_alarm_and_can_be_drained(tm
     """The chain is as Docker makes one. Health checks do not pass through it, and succeed."""
     def has_alarm():
         for _ in range(8):
-            knock = network.enter_context(ecmp.socket_in(network.client))
+            knock = network.enter_context(socket_in(network.client))
             knock.setblocking(False)
             knock.connect_ex((ecmp.ADDRESS, 80))
         return "replies-missing" in bravo.log()
@@ -170,20 +171,20 @@ def test_a_director_that_drops_all_replies_raises_an_alarm_and_can_be_drained(tm
         bravo.join(alpha)
         wait_until_whole(alpha, bravo)
         for one in network.directors:
-            ecmp.shell(one.node, "sysctl -w net.ipv4.ip_forward=1")
+            one.node.shell("sysctl -w net.ipv4.ip_forward=1")
         alpha.do("configure", text="set director main reconciliation interval 5s\n"
                  + network.configuration("delay-loop 30 timeout 120").replace(
                      "forwarding-method dr", "source-nat true"))
         network.wait_for_hops(alpha, bravo)
-        ecmp.shell(bravo.node, "nft 'table ip own { chain forward { "
-                               "type filter hook forward priority 0; policy drop; }; }'")
+        bravo.node.shell("nft 'table ip own { chain forward { "
+                         "type filter hook forward priority 0; policy drop; }; }'")
         wait_for(has_alarm, "bravo's alarm", 180, 2)
         stays(lambda: network.hops() == {"alpha", "bravo"}, "a guess withdraws no route", 10)
         bravo.do("group", "maintenance")
         network.wait_for_hops(alpha)
         assert ecmp.count_lost(network.connect(12)) == 0
 
-        ecmp.shell(bravo.node, "nft delete table ip own")
+        bravo.node.shell("nft delete table ip own")
         wait_for(lambda: "replies-missing" not in bravo.alarms(), "the alarm's end", 180, 2)
         bravo.do("group", "take-back")
         wait_for(lambda: network.hops() == {"alpha", "bravo"}, "bravo's return", 300, 2)
