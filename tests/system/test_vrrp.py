@@ -172,7 +172,8 @@ def test_a_signal_that_cannot_be_sent_is_sent_later(nodes):
                                "inject=pidfd_open:error=ENOMEM", "-p", threads],
                               stderr=subprocess.PIPE, text=True) as trouble:
             try:
-                assert "attached" in trouble.stderr.readline()
+                for _ in threads.split(","):  # strace tells of each thread, even if it has ended
+                    assert "attach" in trouble.stderr.readline()
                 node.set(content)
                 wait_for(lambda: f"cannot be told to {words}" in node.daemon.log(), "the error")
             finally:
