@@ -386,7 +386,7 @@ static int look_at_traffic(struct survey *survey)
     look_at_persistence(survey);
     /* A node without conntrack has no such list, and a part of a long one is a fair sample. */
     ipvs_list_tcp_translations(TRANSLATIONS_MS, look_at_connection, survey);
-    return error;
+    return error ? error : survey->error;
 }
 
 static void run_survey(uv_work_t *work)
@@ -402,7 +402,7 @@ static void run_survey(uv_work_t *work)
     const bool reads = survey->has_ipvs && !survey->error;
     if (reads)
         read_ipvs(survey);
-    const bool failed = survey->error || look_at_traffic(survey) || survey->error;
+    const bool failed = survey->error || look_at_traffic(survey);
     if (reads)
         ipvs_pool_give(survey->engine->pool, &survey->lease, survey->error);
     for (size_t i = 0; failed && i < survey->count; i++)
