@@ -172,8 +172,9 @@ def test_a_signal_that_cannot_be_sent_is_sent_later(nodes):
                                "inject=pidfd_open:error=ENOMEM", "-p", threads],
                               stderr=subprocess.PIPE, text=True) as trouble:
             try:
-                for _ in threads.split(","):  # strace tells of each thread, even if it has ended
-                    assert "attach" in trouble.stderr.readline()
+                assert "attached" in trouble.stderr.readline()
+                for _ in threads.split(",")[1:]:  # strace writes a line for each further thread
+                    assert trouble.stderr.readline()
                 node.set(content)
                 wait_for(lambda: f"cannot be told to {words}" in node.daemon.log(), "the error")
             finally:
