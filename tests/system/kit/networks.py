@@ -1,7 +1,7 @@
 """Bridges with nodes on them.
 
     alpha, bravo = group_factory(2)                 # a group of two
-    alpha, bravo = group_factory(2, joined=False)   # two nodes that know nothing of each other
+    alpha, bravo = group_factory(2, joined=False)   # two nodes without a device group
 
 All are on one bridge, 192.0.2.N/24, and with links=2 on a second one, 198.51.100.N/24.
 """
@@ -17,7 +17,7 @@ from netconf import wait_for
 
 
 class Switch(Host):
-    """It has the bridges. The hosts that it adds end with it."""
+    """The namespace of the bridges. Its end() also ends each host of add_host()."""
 
     def __init__(self):
         super().__init__("switch")
