@@ -71,7 +71,6 @@ void snmp_subagent_adopt(struct snmp_tables *registered)
         return;
     by_library = master->callback;
     master->callback = on_message;
-    snmp_ahead_adopt(snmp_subagent_transport());
 }
 
 struct netsnmp_transport_s *snmp_subagent_transport(void)
@@ -89,6 +88,7 @@ bool snmp_subagent_answered(void)
 static int on_connected(int major, int minor, void *session, void *clientarg)
 {
     master = session;
+    snmp_ahead_adopt(master);
     return SNMP_ERR_NOERROR;
 }
 

@@ -4,7 +4,8 @@ import socket
 import struct
 import threading
 
-OPEN, CLOSE, TEST, COMMIT, UNDO, CLEANUP, RESPONSE = 1, 2, 8, 9, 10, 11, 18
+OPEN, CLOSE, REGISTER, TEST, COMMIT, UNDO, CLEANUP = 1, 2, 3, 8, 9, 10, 11
+PING, ADD_CAPABILITIES, RESPONSE = 13, 16, 18
 NETWORK_BYTE_ORDER = 0x10
 INTEGER, GAUGE = 2, 66
 
@@ -19,10 +20,11 @@ def variable(name, value, kind=INTEGER):
 
 
 class Master:
-    """Listens at a path; says yes to all that a subagent asks."""
+    """Listens at a path; says yes to all that a subagent asks, but vanishes at the kind last."""
 
-    def __init__(self, path):
-        self.path = path
+    def __init__(self, path, last=None):
+        self.path, self.last = path, last
+        self.asked = []  # the kinds of the subagent's requests
         self.listener = socket.socket(socket.AF_UNIX)
         self.listener.bind(str(path))
         self.listener.listen()
@@ -60,8 +62,13 @@ class Master:
                         self.answers[packet] = struct.unpack(order + "HH", payload[4:8])
                         self.news.notify_all()
                     continue
+                if kind == self.last:
+                    self.vanish()
+                    self.asked.append(kind)
+                    return
                 self.send(RESPONSE, 7 if kind == OPEN else session, transaction, packet,
                           struct.pack(">IHH", 4200, 0, 0))
+                self.asked.append(kind)
                 self.registered.set()
         except OSError:
             pass

@@ -279,6 +279,24 @@ def test_a_master_agent_that_goes_away_leaves_nothing_half_done(daemon, tmp_path
         assert weights(session) == ["8", "7"]
 
 
+@pytest.mark.parametrize("last", ["REGISTER", "ADD_CAPABILITIES", "PING"])
+def test_a_master_agent_may_go_away_while_its_answer_is_awaited(daemon, tmp_path, last):
+    """The next one gets all tables. It goes away in its turn, when the agent says good-bye."""
+    path, last = tmp_path / "agentx", getattr(agentx, last)
+    whole = agentx.Master(tmp_path / "other")
+    with daemon.session() as session:
+        session.set(subagent_of(whole.path))
+        master = agentx.Master(path, last)
+        session.set(subagent_of(path))
+    wait_for(lambda: last in master.asked, "the last request")
+    master = agentx.Master(path, agentx.CLOSE)
+    wait_for(lambda: agentx.ADD_CAPABILITIES in master.asked, "the registrations")
+    assert master.asked.count(agentx.REGISTER) == whole.asked.count(agentx.REGISTER) > 1
+    daemon.stop()
+    assert agentx.CLOSE in master.asked
+    assert "netsnmp_assert" not in daemon.log()
+
+
 def test_a_named_loss_is_refused(daemon):
     first, second = (f"{REAL}.{WEIGHT}.{row}" for row in rows(daemon))
     with daemon.session() as session:

@@ -18,6 +18,8 @@ static struct {
     char octets[SNMP_MAX_RCV_MSG_SIZE];
 } taken;
 
+static netsnmp_session *adopted; /* The session whose transport calls receive(). */
+
 /* @return As recv(2). */
 static ssize_t take(const netsnmp_transport *transport, void *octets, size_t size, int flags)
 {
@@ -43,6 +45,18 @@ static ssize_t read_taken(void *octets, ssize_t size)
     return length;
 }
 
+/* Fail the request whose response Net-SNMP waits for. @return Whether there is one. */
+static bool fail_awaited_request(void)
+{
+    struct synch_state *awaited = adopted->callback_magic;
+
+    if (!awaited)
+        return false;
+    awaited->waiting = 0;
+    awaited->status = STAT_ERROR;
+    return true;
+}
+
 /* In place of Net-SNMP's. @return The length of what was read, or -1. */
 static int receive(netsnmp_transport *transport, void *octets, int size, void **ends,
                    int *ends_length)
@@ -55,7 +69,8 @@ static int receive(netsnmp_transport *transport, void *octets, int size, void **
         length = read_taken(octets, size);
     else
         length = take(transport, octets, (size_t)size, MSG_DONTWAIT);
-    if (length < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
+    bool nothing = length < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
+    if (nothing || (length <= 0 && fail_awaited_request())) {
         transport->flags |= NETSNMP_TRANSPORT_FLAG_EMPTY_PKT; /* else it would be closed */
         return 0;
     }
@@ -72,18 +87,19 @@ void snmp_ahead_forget(void)
     taken.transport = NULL;
 }
 
-void snmp_ahead_adopt(netsnmp_transport *transport)
+void snmp_ahead_adopt(netsnmp_session *session)
 {
+    netsnmp_transport *transport = snmp_sess_transport(snmp_sess_pointer(session));
     const struct timeval time = {.tv_usec = WAIT};
 
-    if (!transport || transport->sock < 0 || transport->f_recv == receive ||
-        !(transport->flags & NETSNMP_TRANSPORT_FLAG_STREAM))
+    if (!(transport->flags & NETSNMP_TRANSPORT_FLAG_STREAM))
         return;
     if (setsockopt(transport->sock, SOL_SOCKET, SO_RCVTIMEO, &time, sizeof(time)) < 0) {
         log_debug(AREA_SNMP, "what comes is not read ahead: %s", strerror(errno));
         return;
     }
     snmp_ahead_forget(); /* of one that was in the same place */
+    adopted = session;
     transport->f_recv = receive;
 }
 

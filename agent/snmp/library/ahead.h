@@ -3,6 +3,11 @@
  * receives it, where Net-SNMP would need two. The message is handed to Net-SNMP when Net-SNMP next
  * reads the transport.
  *
+ * The end of the connection is held back while Net-SNMP waits for a response; only that request
+ * fails. Net-SNMP 5.9 registers and says good-bye from within a list of callbacks, and frees that
+ * list at a disconnection. It would also take the remaining tables for registered, and never offer
+ * them to the next master agent.
+ *
  * Call the functions on the SNMP thread.
  */
 #ifndef NORIA_SNMP_AHEAD_H
@@ -12,11 +17,8 @@
 
 #include <net-snmp/net-snmp-includes.h>
 
-/**
- * Enable read-ahead on a transport. Do nothing if it is a datagram transport, or already has
- * read-ahead.
- */
-void snmp_ahead_adopt(netsnmp_transport *transport);
+/** Enable read-ahead on a session that has just connected. Do nothing if it uses datagrams. */
+void snmp_ahead_adopt(netsnmp_session *session);
 
 /** Return whether read-ahead is enabled on a transport. */
 bool snmp_ahead_has(const netsnmp_transport *transport);
