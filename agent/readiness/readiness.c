@@ -96,6 +96,16 @@ bool readiness_has_gateway(const struct agent *agent, const char *server)
     return agent->services && report_has_gateway(agent->services->own, server);
 }
 
+bool readiness_knows_gateways(const struct agent *agent)
+{
+    for (size_t i = 0; agent->services && i < agent->services->reports.count; i++) {
+        const struct report *report = agent->services->reports.members[i].report;
+        if (report && report->has_gateways)
+            return true;
+    }
+    return false;
+}
+
 /* Failover state: whether this node may serve a service (gate.h). */
 
 static struct named_gate *find_named(struct hash_table *gates, const char *name, bool make)

@@ -79,6 +79,9 @@ struct service_peers readiness_peers(struct agent *agent, enum service_kind kind
  */
 bool readiness_has_gateway(const struct agent *agent, const char *server);
 
+/** Whether any member reports such a gateway, for any virtual server. */
+bool readiness_knows_gateways(const struct agent *agent);
+
 /**
  * Whether this node may start or continue to serve an address or a route. Do not use it for
  * volumes.

@@ -188,6 +188,8 @@ static bool is_free_on_link(struct ipvs_election *election, struct seat *seat)
 static bool is_drawn_away(const struct ipvs_election *election, const struct seat *seat)
 {
     bool drawn = false;
+    if (!readiness_knows_gateways(election->agent))
+        return false;
     for (const struct binder *one = seat->binders; one; one = one->next) {
         const struct service_peers peers = readiness_peers(election->agent, one->kind, one->name);
         if (readiness_has_gateway(election->agent, one->name) ||
