@@ -498,15 +498,17 @@ static enum clients judge_server(const struct look *look, const struct reported_
 
 static enum clients judge_clients(const struct look *look)
 {
-    const struct service_peers peers = count_peers(look);
     enum clients best = CLIENTS_UNKNOWN;
     for (size_t i = 0; i < look->reports->count; i++) {
         const struct reported_service *there = find_on(look, look->reports->members[i].report);
         if (there->state.serves)
             best = best ? MIN(best, judge_server(look, there)) : judge_server(look, there);
     }
-    if (best || peers.away || peers.unknown)
+    if (best)
         return best;
+    const struct service_peers peers = count_peers(look);
+    if (peers.away || peers.unknown)
+        return CLIENTS_UNKNOWN;
     if (service_is_stateful(look->service->kind))
         return find_sight(look) & SIGHT_DOWN ? CLIENTS_UNSERVED : CLIENTS_UNKNOWN;
     /* Outside a group, no other master sends a report. */
