@@ -18,6 +18,9 @@ Operation = Callable[[Pair, Shape, Measure], None]
 
 READ, CHANGE, MOVE = 0.05, 0.3, 1.2  # seconds of quiet after which such work counts as over
 NAMED = 5  # a subtree filter names every fifth entry
+# Each reads the kernel's whole table by the clock, and would count for any operation that it meets.
+RARE_READINGS = ["set metrics sampling interval 3600",
+                 "set director main reconciliation interval 3600"]
 NORIA_MIB = ".1.3.6.1.4.1.32473"
 REAL = f"web {FIRST}:{PORT}"
 READ_REAL = ("<get-config><source><running/></source><filter>"
@@ -77,8 +80,12 @@ def load(pair: Pair, shape: Shape, measure: Measure) -> None:
     pair.settle(MOVE)
 
 
-def rest(pair: Pair, _shape: Shape, measure: Measure) -> None:
+def rest(pair: Pair, shape: Shape, measure: Measure) -> None:
     with measure(READ):
+        pair.rest()
+    if shape.needs_ipvs:
+        pair.commit(RARE_READINGS)
+        pair.settle(MOVE)
         pair.rest()
 
 

@@ -65,6 +65,13 @@ class Director(Member):
 
     yang_dirs = yang_dirs()
 
+    def open_log(self) -> socket.socket:
+        """A socket, as under systemd. With a file, the agent waits until each line is written."""
+        ours, theirs = socket.socketpair()
+        with ours, super().open_log() as file:
+            subprocess.Popen(["cat"], stdin=ours.fileno(), stdout=file)  # It ends with the agent.
+        return theirs
+
     def addresses_held(self, within: str = VIRTUAL) -> int:
         """The number of addresses on its links that lie in a network."""
         lines = subprocess.check_output(  # ip warns if the addresses change meanwhile

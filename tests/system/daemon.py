@@ -126,9 +126,13 @@ class Daemon:
                 str(self.state), "-r", str(self.run), "--yang-dirs", self.yang_dirs, "-l", "info",
                 *null, *self.more, *more]
 
+    def open_log(self):
+        """The agent's standard error."""
+        return open(self.log_file, "ab")
+
     def start(self, wait=True):
         sanitizer.watch(self.log_file)
-        with open(self.log_file, "ab") as log:
+        with self.open_log() as log:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log, env={**os.environ, **SANITIZER_OPTIONS})
         if wait:
