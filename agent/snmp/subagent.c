@@ -92,8 +92,17 @@ static int on_connected(int major, int minor, void *session, void *clientarg)
     return SNMP_ERR_NOERROR;
 }
 
+/* Net-SNMP numbers its timers in a row. */
+static void drop_next_timer(unsigned timer, void *arg)
+{
+    snmp_alarm_unregister(timer + 1);
+}
+
 static int on_disconnected(int major, int minor, void *session, void *clientarg)
 {
+    /* Net-SNMP now adds a timer to reconnect. After a failed try, that would double the tries. */
+    if (!master)
+        snmp_alarm_register(0, 0, drop_next_timer, NULL);
     master = NULL;
     return SNMP_ERR_NOERROR;
 }

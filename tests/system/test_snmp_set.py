@@ -279,7 +279,7 @@ def test_a_master_agent_that_goes_away_leaves_nothing_half_done(daemon, tmp_path
         assert weights(session) == ["8", "7"]
 
 
-@pytest.mark.parametrize("last", ["REGISTER", "ADD_CAPABILITIES", "PING"])
+@pytest.mark.parametrize("last", ["OPEN", "REGISTER", "ADD_CAPABILITIES", "PING"])
 def test_a_master_agent_may_go_away_while_its_answer_is_awaited(daemon, tmp_path, last):
     """The next one gets all tables. It goes away in its turn, when the agent says good-bye."""
     path, last = tmp_path / "agentx", getattr(agentx, last)
@@ -294,7 +294,7 @@ def test_a_master_agent_may_go_away_while_its_answer_is_awaited(daemon, tmp_path
     assert master.asked.count(agentx.REGISTER) == whole.asked.count(agentx.REGISTER) > 1
     daemon.stop()
     assert agentx.CLOSE in master.asked
-    assert "netsnmp_assert" not in daemon.log()
+    assert not re.search("netsnmp_assert|attempted to be re-opened", daemon.log())
 
 
 def test_a_named_loss_is_refused(daemon):
