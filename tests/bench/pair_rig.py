@@ -19,9 +19,9 @@ import cli
 import usage
 from daemon import AGENT, BUILD, SOURCE, YANG_DIRS
 from group_sync import in_sync
+from kit.hosts import entered
 from kit.networks import Network
 from kit.nodes import Member
-from namespaces import entered
 from netconf import wait_for
 from programs import compiled
 
@@ -94,7 +94,7 @@ class RealServers:
     def __init__(self, network: Network) -> None:
         network.switch.ip("link set lo up", f"address add {SWITCH}/24 dev switch0",
                           "route add local 10.0.0.0/8 dev lo")
-        with entered(network.switch.prefix):
+        with entered(network.switch):
             self.socket = socket.create_server(("", PORT), backlog=4096)
         self.pulses: dict[str, list[float]] = collections.defaultdict(list)
         threading.Thread(target=self.serve, daemon=True).start()

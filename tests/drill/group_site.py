@@ -3,9 +3,7 @@
 No kernel balances here, so the agent's own state shows whether it still steers.
 """
 
-import concurrent.futures
 import contextlib
-import ctypes
 import os
 import socket
 import subprocess
@@ -13,13 +11,13 @@ from pathlib import Path
 from typing import Callable, Iterator, Optional
 
 from checks import SLACK
-from farm import CLONE_NEWNET
 from group_members import LONGEST_REST, Members, Node
 from group_units import HOME, UnitMember, status_of
 from surroundings import Site, wait_until
 from world import STUCK, Failure
 
 # group_members has put tests/system on the path.
+from kit.hosts import entered
 from netconf import server, servers
 
 CHECKED, PORT = "virtual-server checked", 8080
@@ -98,18 +96,12 @@ class MemberSite(Site):
         data = self.member.read('<verdict xmlns="urn:noria:yang:noria-alarms"/>')
         return {kind.text for kind in data.iterfind("verdict/reason/kind")}
 
-    def listen(self) -> socket.socket:
-        """The calling thread stays in the member's network namespace."""
-        with open(f"/proc/{self.member.node.holder.pid}/ns/net", "rb") as namespace:
-            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET):
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
-        return socket.create_server(("127.0.0.1", PORT), backlog=4096)
-
     def set_real_server(self, alive: bool) -> None:
         if self.listener:
             self.listener.close()
-        with concurrent.futures.ThreadPoolExecutor(1) as thread:
-            self.listener = thread.submit(self.listen).result() if alive else None
+        with entered(self.member.node):
+            self.listener = socket.create_server(("127.0.0.1", PORT), backlog=4096) \
+                if alive else None
 
     def uses_real_server(self) -> bool:
         data = self.member.read(servers(server("checked")))
