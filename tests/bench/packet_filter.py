@@ -15,13 +15,13 @@ import sys
 import tempfile
 from collections.abc import Callable, Iterator
 
-from kit.hosts import entered
 from pairs import Ratio, conclude, in_turn, show, spread, timed
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import Daemon  # noqa: E402
 from director import director, directors  # noqa: E402
+from kit.hosts import entered  # noqa: E402
 from netconf import Session, server, servers  # noqa: E402
 from nftables import UDP, V4, Network, nft, open_socket, settings, virtual  # noqa: E402
 

@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import Any, Iterator, Sequence
 
 from checks import SLACK
-from kit.nodes import wait_until_whole
 from local_day import LocalDay
 from machines import SOURCE
 from plan import Step
@@ -25,6 +24,7 @@ from world import HELD, SERVED, STUCK, TOLD, Failure, need, step
 sys.path.append(str(SOURCE / "tests" / "system"))
 
 from ecmp import ADDRESS, ADDRESS_SIX, Site, talking  # noqa: E402
+from kit.nodes import wait_until_whole  # noqa: E402
 
 NAMES = ("alpha", "bravo", "charlie")
 ADDRESSES = (ADDRESS, ADDRESS_SIX)

@@ -11,13 +11,13 @@ from group_ledger import Leaves, Ledger
 from group_orders import ORDERS, Order, Target, orders_of
 from group_rights import rights_of
 from group_settings import Settings, orphans, servers_for, settings_of
-from kit.nodes import GROUP, Member
 from machines import SOURCE
 from world import DATA, HELD, TOLD, Failure
 
 sys.path.append(str(SOURCE / "tests" / "system"))
 
 from group_sync import SERVERS, SYNC, bare  # noqa: E402
+from kit.nodes import GROUP, Member  # noqa: E402
 
 STATE = (f'<device-group xmlns="{GROUP}"/><group-sync xmlns="{SYNC}"><status/></group-sync>'
          f'<virtual-servers xmlns="{SERVERS}"/><host-orders xmlns="{ORDERS}"/>'
