@@ -176,7 +176,7 @@ class Page(Channel):
         tone, banner, title = self.browser.run(
             "return [document.querySelector('header').className, "
             "document.querySelector('h1').textContent, document.title]")
-        if "does not answer" in banner and re.search(r"does not answer since .*\d:\d\d", title):
+        if "does not answer" in banner and re.search(r"does not answer \(.*\d:\d\d", title):
             return "silent"
         if tone == "well" and "All is well" not in title:
             return title
