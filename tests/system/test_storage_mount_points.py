@@ -75,6 +75,13 @@ def test_the_flag_follows_the_configuration(node, tmp_path):
     assert takes_writes(third)
 
 
+def test_no_mount_is_tried_on_a_file(node, tmp_path):
+    """During each try, the other nodes of a GFS2 would count this one among those that serve."""
+    (tmp_path / "file").touch()
+    refusal = node.refusal(storage(new_group(node, ext4(tmp_path / "file"))))
+    assert f"cannot make {tmp_path}/file: Not a directory" in refusal
+
+
 def test_a_restart_clears_the_flag_of_a_trial(node, tmp_path):
     point = tmp_path / "web"
     with node.daemon.session(timeout=60) as session:

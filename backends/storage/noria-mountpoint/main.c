@@ -53,7 +53,11 @@ static bool make(char *path)
         if (!exists)
             return false;
     }
-    return !mkdir(path, 0755) || errno == EEXIST;
+    if (mkdir(path, 0755) && errno != EEXIST)
+        return false;
+    /* mount(2) rejects a file only after GFS2 has joined its cluster. stat(2) could hang. */
+    AUTO_CLOSE const int folder = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    return folder >= 0;
 }
 
 /* It is no failure if the file system has no such flag, or is read-only. */
