@@ -40,7 +40,6 @@ ROUNDS, ENOUGH, ENOUGH_BY_CLOCK = (25, 6, 60) if IN_GUEST else (PAIRS, 2, 15)
 SET_UP = ("load", "rest")  # They are measured once, whatever is chosen.
 MOVES = ("maintenance", "fail-over")
 MOVE_SECONDS, MOVE_LATENESS, MOVE_OVER_KEEPALIVED = 10, 1, 3
-SPREAD = 1.1  # of that last figure, from run to run
 HEADING = (f"{'shape':15} {'size':>5} {'operation':11} {'rounds':>6} {'small ms':>9} "
            f"{'large ms':>9} {'small MiB':>9} {'large MiB':>9} {'answer':>6} {'needs':>5} "
            f"{'time':>6} {'memory':>6}")
@@ -81,7 +80,7 @@ def misses_goals(operation: str, size: int, move: Cost) -> bool:
     """Print the figures of a move of many instances beside their goals."""
     over, alone = move.agents / move.keepalived, move_alone(size)
     missed = (move.clock > MOVE_SECONDS or move.lateness >= MOVE_LATENESS
-              or over > MOVE_OVER_KEEPALIVED * SPREAD)
+              or over > MOVE_OVER_KEEPALIVED)
     print(f"  {operation} of {size}: {move.clock:.1f} s by the clock ({MOVE_SECONDS} at most); "
           f"checks {max(move.lateness, 0):.2f} s late (below {MOVE_LATENESS})"
           f"{'; a goal is MISSED' if missed else ''}\n"
