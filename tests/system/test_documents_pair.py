@@ -120,11 +120,11 @@ def test_a_pair_is_built_and_patched_by_netconf(site):
     assert "<ok/>" in reader.run("end.xml")
     assert holds_vip(alpha)
 
+    enter = {each.name: " ".join(each.node.prefix) for each in (alpha, bravo)}
     (reader.home / "patch.yml").write_text(json.dumps([{
         "ansible.builtin.raw": "echo {{ inventory_hostname }} $({{ enter[inventory_hostname] }} "
                                f"{SHOW_VIP}) >>{reader.home}/patched",
-        "vars": {"ansible_connection": "local",
-                 "enter": {each.name: " ".join(each.node.prefix) for each in (alpha, bravo)}}}]))
+        "vars": {"ansible_connection": "local", "enter": enter}}]))
     reader.run("rolling.yml")
     assert (reader.home / "patched").read_text() == "alpha\nbravo\n", "neither had the VIP"
     assert [each.status().findtext("duty") for each in (alpha, bravo)] == ["in-service"] * 2

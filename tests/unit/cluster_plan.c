@@ -475,7 +475,7 @@ int main(int argument_count, char **arguments)
     if (argument_count > 1)
         return plan_files();
     int failed = cmocka_run_group_tests(tests, given_schema, forget_schema);
-    /* Debian 13 has this schema, and CI runs the unit tests there, too. */
+    /* Debian 13 has this schema. */
     if (!access(NORIA_PACEMAKER_SCHEMAS "/pacemaker-4.0.rng", R_OK))
         failed += cmocka_run_group_tests(with_schema_4, given_schema, forget_schema);
     return failed;

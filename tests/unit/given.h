@@ -32,7 +32,7 @@ static inline int given_schema(void **state)
     struct error error = {0};
     const char *folders[8] = {NULL};
     size_t count = 0;
-    static char dirs[] = NORIA_TEST_YANG_DIRS;
+    char dirs[] = NORIA_TEST_YANG_DIRS;
     if (schema)
         return 0;
     log_set_level(LOG_LEVEL_ERROR);
