@@ -55,6 +55,11 @@ if(NORIA_SANITIZE_THREADS)
   add_compile_options(-fsanitize=thread -fno-omit-frame-pointer)
   add_link_options(-fsanitize=thread)
 endif()
+# A child program loads only the libraries that it calls. Debian's GCC links so by default, but
+# other compilers do not. A sanitizer's wrappers would hide some of the calls from the linker.
+if(NOT NORIA_SANITIZE AND NOT NORIA_SANITIZE_THREADS)
+  add_link_options(LINKER:--as-needed)
+endif()
 
 if(NORIA_FUZZ)
   if(NOT CMAKE_C_COMPILER_ID STREQUAL Clang)
