@@ -60,7 +60,9 @@ def psql(server, query, database="postgres"):
 
 
 def mariadb(server, query):
-    return output("mariadb", "--no-defaults", "-S", server.folder / "socket", "-Ne", query)
+    """Since version 11.4, the client verifies the certificate even on the local socket."""
+    return output("mariadb", "--no-defaults", "--skip-ssl", "-S", server.folder / "socket",
+                  "-Ne", query)
 
 
 def redis_cli(server, *words):

@@ -10,6 +10,7 @@ from kit.planned_moves import leaf, wait_for_leaf
 from kit.proxies import commit_example, start_proxy, wait_for_master
 from move_clients import MAINTENANCE, by_netconf
 from netconf import stays, wait_for
+from vrrp import keepalived_version
 
 
 @pytest.fixture(name="proxies")
@@ -29,8 +30,12 @@ def test_a_fail_over_does_not_go_to_a_standby_that_has_missed_an_address(pair):
     bravo.stop()
     alpha.wait_for_present()
     alpha.commit(f"set vrrp instance web virtual-address {SECOND}/24")
-    wait_for(lambda: "vrrp-split-brain" in alpha.alarms(), "the second master", pause=0.3)
-    assert "has a second master" in refusal(alpha, "fail-over")
+    if keepalived_version() >= (2, 3, 3):  # Its backup accepts another list of addresses.
+        assert "lacks some of its addresses" in refusal(alpha, "fail-over")
+        alpha.comes_to_serve(SECOND)
+    else:
+        wait_for(lambda: "vrrp-split-brain" in alpha.alarms(), "the second master", pause=0.3)
+        assert "has a second master" in refusal(alpha, "fail-over")
     assert alpha.answerer(SECOND) == "alpha"
 
 

@@ -11,6 +11,7 @@ import pytest
 
 from kit.pairs import directors
 from netconf import stays, wait_for
+from vrrp import keepalived_version
 
 pytestmark = pytest.mark.engine("keepalived")
 
@@ -189,12 +190,11 @@ def test_a_unicast_master_keeps_its_role_when_its_listed_address_comes(tmp_path)
 @pytest.mark.release
 def test_a_silent_unicast_backup_is_no_standby_and_proves_no_master(tmp_path):
     """No agent sees this change of the link, and Debian 12's keepalived stays backup after it."""
-    version = subprocess.run(["keepalived", "-v"], capture_output=True, text=True, check=True)
     with pair_on_vlan(tmp_path, IPV4) as (alpha, bravo):
         bravo.stop()
         make_link_anew(bravo)
         bravo.start()
-        if "v2.2.7" not in version.stderr:
+        if keepalived_version() != (2, 2, 7):
             check_take_over(alpha, bravo)
             return
         text = wait_for(lambda: alpha.alarms().get("group-no-standby"), "it", seconds=45, pause=1)

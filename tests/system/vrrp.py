@@ -1,6 +1,8 @@
 """Virtual routers in the tests: their configuration, and nodes that are namespaces."""
 
+import functools
 import os
+import re
 import subprocess
 
 VRRP = "urn:noria:yang:noria-vrrp"
@@ -9,6 +11,13 @@ ADDRESS = "10.9.0.1"
 
 def run(*command, check=True):
     return subprocess.run(command, check=check, capture_output=True, text=True).stdout
+
+
+@functools.cache
+def keepalived_version():
+    """The installed one, as (2, 2, 7)."""
+    said = subprocess.run(["keepalived", "-v"], capture_output=True, text=True, check=True).stderr
+    return tuple(map(int, re.search(r"v(\d+)\.(\d+)\.(\d+)", said).groups()))
 
 
 def vrrp(content):

@@ -2,7 +2,6 @@
 
 import contextlib
 import difflib
-import functools
 import grp
 import os
 import pathlib
@@ -17,6 +16,7 @@ import pytest
 from daemon import Daemon
 from kit.importer import left, run
 from netconf import wait_for
+from vrrp import keepalived_version
 
 LINKS = """ip -batch - <<END
 link set lo up
@@ -96,12 +96,9 @@ def effective(dump):
     return dump
 
 
-@functools.cache
 def config_id():
     """The --config-id that the agent gives the installed keepalived."""
-    said = subprocess.run(["keepalived", "-v"], capture_output=True, text=True, check=True).stderr
-    version = tuple(map(int, re.search(r"v(\d+)\.(\d+)\.(\d+)", said).groups()))
-    return "escapes.once" if version >= (2, 3, 2) else "escapes.twice"
+    return "escapes.once" if keepalived_version() >= (2, 3, 2) else "escapes.twice"
 
 
 def dump_of(text, folder):
