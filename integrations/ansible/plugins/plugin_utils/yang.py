@@ -70,7 +70,7 @@ def descend(node: Node | None, path: str) -> Node | None:
 
 def flatten(node: Node) -> None:
     """Take choices and cases out: they have no name in data."""
-    children = []
+    children: list[Node] = []
     for child in node["children"]:
         flatten(child)
         children += child["children"] if child["kind"] in ("choice", "case") else [child]
