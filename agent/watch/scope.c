@@ -173,8 +173,8 @@ static void add_row(struct search *search, const struct lyd_node *row, const str
 {
     struct lyd_node *node = NULL;
     AUTO_TREE struct lyd_node *tree = NULL;
-    if (lyd_new_path2(NULL, LYD_CTX(row), leaf_value(row, "path"), leaf_value(row, "value"), 0,
-                      LYD_ANYDATA_STRING, 0, &tree, &node))
+    if (lyd_new_path2(NULL, LYD_CTX(row), leaf_value(row, "path"), leaf_value(row, "value"), 0, 0,
+                      0, &tree, &node))
         node = NULL;
     add_setting(search, node ? node : entry->node, false);
 }
