@@ -38,6 +38,10 @@ include_directories(${CMAKE_BINARY_DIR}/distribution)
 
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wno-unused-parameter
                     -Werror=implicit-function-declaration)
+if(CMAKE_C_COMPILER_ID STREQUAL Clang)
+  # These also report {NULL}, the macros of libseccomp, and a long text in a list.
+  add_compile_options(-Wno-missing-field-initializers -Wno-string-concatenation)
+endif()
 if(NORIA_WERROR)
   add_compile_options(-Werror)
 endif()

@@ -29,7 +29,7 @@ static bool is_about(const struct nlmsghdr *message, const struct ifaddrs *entry
 static unsigned read_index(int fd, const struct ifaddrs *entry)
 {
     alignas(struct nlmsghdr) char answer[8192];
-    for (int size; (size = (int)recv(fd, answer, sizeof(answer), MSG_DONTWAIT)) > 0;)
+    for (ssize_t size; (size = recv(fd, answer, sizeof(answer), MSG_DONTWAIT)) > 0;)
         for (const struct nlmsghdr *message = (const void *)answer; NLMSG_OK(message, size);
              message = NLMSG_NEXT(message, size))
             if (message->nlmsg_type == RTM_NEWADDR && is_about(message, entry))
