@@ -369,6 +369,7 @@ def test_readiness_has_the_remaining_master_announce_after_a_cut(pair):
                     "delay_probe 3600000")
     alpha.commit("set vrrp instance web gratuitous-arp delay 0",
                  "set --member bravo vrrp instance web advertise-interval 4000")
+    alpha.keeps_serving()  # After the reload, bravo has to learn alpha's short interval again.
     alpha.cut()
     bravo.comes_to_serve()
     alpha.mend()  # bravo hears alpha long before its own next advertisement
