@@ -30,7 +30,7 @@ SHORT, LONG = 30, 80  # rounds
 def list_plays():
     if seeds := os.environ.get("NORIA_SEED"):
         return [(seed, SHORT) for seed in seeds.split(",")]
-    return [("9", SHORT), ("23", SHORT),
+    return [("9", SHORT), pytest.param("23", SHORT, marks=pytest.mark.release),
             *(pytest.param(seed, LONG, marks=pytest.mark.release) for seed in "23467")]
 
 
