@@ -147,6 +147,7 @@ def test_a_play_that_breaks_off_leaves_no_change_on_trial(fleet):
         wait_for(lambda: "192.0.2.10" not in session.data("running"), "the change to be gone")
 
 
+@pytest.mark.release
 def test_a_trial_with_a_token_outlives_its_play(fleet):
     """The tasks are those of the collection's README."""
     text = (SOURCE / "integrations" / "ansible" / "README.md").read_text()

@@ -104,6 +104,7 @@ def read_verdict(daemon):
         return Verdict(session)
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("method", ["nat", "dr"])
 def test_checked_sorry_servers_serve_while_they_are_up(webs, daemon, method):
     first, _, main = webs
@@ -132,6 +133,7 @@ def test_checked_sorry_servers_serve_while_they_are_up(webs, daemon, method):
         wait_until_well(session)
 
 
+@pytest.mark.release
 def test_checked_sorry_servers_keep_their_connections_at_the_return(webs, daemon, ipvs):
     def count_open():
         return sum(int(line.split()[4]) for line in ipvs("-Ln").splitlines()[4:])

@@ -207,6 +207,7 @@ def fixture_cluster(tmp_path):
         yield cluster
 
 
+@pytest.mark.release
 def test_a_cluster_of_pacemaker_owns_what_noria_does(agents, cluster, daemon_factory):
     daemons = []
     for node in cluster.nodes:

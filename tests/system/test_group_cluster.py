@@ -177,6 +177,7 @@ def test_a_returning_member_of_a_group_does_not_repeat_commits_in_the_cib(member
     first.commit("delete cluster option batch-limit", "delete cluster resource tmp")
 
 
+@pytest.mark.release
 def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     first, second, _ = members
 
@@ -362,6 +363,7 @@ def test_a_member_of_a_group_catches_up_with_the_key_of_its_cluster(members):
     assert (key_of(first), key_of(second)) == (8, 8)
 
 
+@pytest.mark.release
 def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
     first, second, third = members
     assert "<ok/>" in edit(first, resource("stays"))

@@ -13,6 +13,7 @@ from netconf import stays, wait_for
 pytestmark = pytest.mark.engine("Slurm")
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("shared", [False, True], ids=["own files", "one file"])
 def test_one_commit_of_a_group_configures_both_controllers(tmp_path, shared):
     with Pool(tmp_path / "pool", nodes=1, heads=2) as pool:

@@ -222,6 +222,7 @@ def test_group_hands_addresses_over_and_sees_two_masters(directors):
     no_alarm(alpha, "group-two-masters")
 
 
+@pytest.mark.release
 def test_group_member_that_reaches_only_some_stays_out(group_factory):
     alpha, bravo, charlie = group_factory(3)
     for member in (alpha, bravo, charlie):

@@ -269,6 +269,7 @@ def test_verdict_follows_replies_that_stop_coming(node, webs):
     wait_for(lambda: not node.kinds(), "its end, as no client comes", pause=0.5)
 
 
+@pytest.mark.release
 @pytest.mark.packet_filter
 def test_verdict_finds_a_firewall_that_lets_only_first_packets_of_dr_pass(node, webs):
     def is_told():

@@ -52,6 +52,7 @@ def test_a_master_that_lacks_an_address_is_no_proof(pair):
     alpha.comes_to_serve(SECOND)
 
 
+@pytest.mark.release
 @pytest.mark.kernel
 def test_a_move_warns_of_a_real_server_that_only_its_successor_finds_down(proxies):
     alpha, bravo = proxies

@@ -197,6 +197,7 @@ def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp
         wait_for_drains((alpha, bravo))
 
 
+@pytest.mark.release
 @pytest.mark.kernel
 def test_proxies_get_and_lose_what_direct_routing_needs(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo):

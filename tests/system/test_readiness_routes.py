@@ -121,6 +121,7 @@ def test_readiness_checks_anew_before_a_resumed_director_announces(site, directo
     alpha.do("configure", text="set virtual-server web health delay-loop 5\ncommit\n")
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("old, new, found", [
     ("export all", "export none", "no neighbour gets the route"),
     ("{ neighbor", "{ disabled; neighbor", "no session is established")])
@@ -287,6 +288,7 @@ def test_readiness_withdraws_in_maintenance(site, directors):
     assert max(losses) == 0
 
 
+@pytest.mark.release
 def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, directors):
     alpha, bravo = directors
     alpha.do("configure", text=TRACK.format("true"))

@@ -35,6 +35,7 @@ def fixture_busy(nodes, bridge):
         yield master, flows
 
 
+@pytest.mark.release
 def test_traffic_table_is_whole_before_the_standby_preempts(nodes, busy):
     """The master's agent is killed, and misses some connections."""
     master, flows = busy
