@@ -225,8 +225,9 @@ def test_a_deployment_cuts_a_connection_that_outlasts_the_drain(play, tmp_path):
 
 
 @pytest.mark.kernel
-@pytest.mark.parametrize("names", [pytest.param({"rolling_tag": "{{ inventory_hostname }}"}, id="tag"),
-                                   pytest.param({}, id="address", marks=pytest.mark.release)])
+@pytest.mark.parametrize("names", [
+    pytest.param({"rolling_tag": "{{ inventory_hostname }}"}, id="tag"),
+    pytest.param({}, id="address", marks=pytest.mark.release)])
 def test_a_team_deploys_on_a_group_with_its_own_rights(pair, tmp_path, names):
     """The team may change only web. Somebody else has taken out one port of the host."""
     alpha, bravo = pair

@@ -13,7 +13,7 @@ from volume_readiness_guests import SCENES
 
 pytestmark = [pytest.mark.guests, pytest.mark.engine("DRBD")]
 
-# A scene takes over a minute on a slow machine. CI keeps those that guard data, and one failed move.
+# A scene takes over a minute on a slow machine. CI keeps the guards of data, and a failed move.
 IN_CI = ("half_a_copy_is_back_first", "roles_in_a_group", "hand_over_to_a_broken_standby",
          "half_a_copy_waits_for_a_word", "link_and_address_fail_together")
 FURTHER = tuple(name for name in SCENES[2] if name not in IN_CI)
