@@ -107,9 +107,11 @@ def test_mh_chooses_alike_after_each_history(network, ipvs, daemon):
     ipvs("-d", "-t", "192.0.2.1:80", "-r", HOSTS[0])
     ipvs("-a", "-t", "192.0.2.1:80", "-r", HOSTS[0], "-g", "-w", "3")
     ipvs("-e", "-t", "192.0.2.1:80", "-r", HOSTS[0], "-g", "-w", "0")
-    assert noria(daemon, "drain", "web", HOSTS[0]).status == 0
+    # This order pauses the server like a drain. A drain without connections would end at once.
+    assert noria(daemon, "call", "virtual-server", "web", "real-server", f"{HOSTS[0]}:80",
+                 "override-weight", "weight", "0").status == 0
     commit(3)
-    expect_equal_choices("a new weight during a drain")
+    expect_equal_choices("a new weight during a pause")
 
 
 @pytest.mark.release
