@@ -153,7 +153,7 @@ include(cli/grammar/grammar.cmake)
 include(agent/metrics/noria-history/history.cmake)
 include(cli/noria.cmake)
 
-# This saves a fifth of the time. The presets debug and clang find a file that lacks an #include.
+# This saves a fifth of the time. The preset debug and clang-tidy find a file that lacks an #include.
 if(NORIA_PRECOMPILE)
   foreach(library noria noria_client noria_import)
     target_precompile_headers(${library} PRIVATE <stdio.h> <stdlib.h> <string.h> <libyang/libyang.h>)
