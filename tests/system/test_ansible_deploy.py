@@ -224,10 +224,10 @@ def test_a_deployment_cuts_a_connection_that_outlasts_the_drain(play, tmp_path):
     assert address not in (tmp_path / "table").read_text()
 
 
+@pytest.mark.release
 @pytest.mark.kernel
-@pytest.mark.parametrize("names", [
-    pytest.param({"rolling_tag": "{{ inventory_hostname }}"}, id="tag"),
-    pytest.param({}, id="address", marks=pytest.mark.release)])
+@pytest.mark.parametrize("names", [{"rolling_tag": "{{ inventory_hostname }}"}, {}],
+                         ids=["tag", "address"])
 def test_a_team_deploys_on_a_group_with_its_own_rights(pair, tmp_path, names):
     """The team may change only web. Somebody else has taken out one port of the host."""
     alpha, bravo = pair

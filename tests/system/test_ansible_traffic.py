@@ -43,6 +43,7 @@ def test_drain_yml_waits_for_the_connections(play, ipvs):
     assert ipvs("-Sn").splitlines()[1:] == ["-a -t 192.0.2.80:80 -r 198.51.100.12:80 -m -w 1"]
 
 
+@pytest.mark.release
 def test_no_request_fails_during_a_rolling_change(play, ipvs, tmp_path):
     """The tasks stop a server. It starts some seconds after they have ended, as after a reboot."""
     block, = (each for each in manual.blocks("docs/ansible.md") if "patch.yml" in each.text)

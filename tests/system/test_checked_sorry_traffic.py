@@ -168,6 +168,7 @@ def test_checked_sorry_servers_that_are_down_evict_no_real_server(webs, daemon):
     assert diagnosis.status == 1 and "gets no clients while the quorum is lost" in diagnosis.out
 
 
+@pytest.mark.release
 def test_a_sorry_server_without_checks_follows_the_drain_of_its_real_server(webs, daemon):
     """The recipe of the manual for failing open."""
     pool, settings = real(FIRST, 80) + real(SECOND, 80), "<on-failure>inhibit</on-failure>"
@@ -223,6 +224,7 @@ def test_checked_sorry_servers_with_ipv6_udp_and_mh(daemon):
     serve(main)
 
 
+@pytest.mark.release
 def test_checked_sorry_servers_still_fail_open(webs, daemon):
     """The recipe of the manual keeps the clients if a wrong check fails on all servers."""
     pool = real(FIRST, 80) + real(SECOND, 80)
@@ -238,6 +240,7 @@ def test_checked_sorry_servers_still_fail_open(webs, daemon):
     assert set(traffic.replies) == {"web1", "web2"}
 
 
+@pytest.mark.release
 def test_checked_sorry_server_follows_the_drain_of_its_host(webs, daemon):
     webs[2].end()
     configure(daemon, HTTP)
@@ -322,6 +325,7 @@ def test_checked_sorry_warns_before_clients_get_to_a_dead_one(webs, daemon):
     assert "no working sorry server" in do(daemon, f"drain --host {SECOND} --force")
 
 
+@pytest.mark.release
 def test_checked_sorry_server_is_checked_through_the_virtual_address(webs, daemon):
     own = health(check("way", "<tcp/>", "<via>virtual-address</via>"))
     configure(daemon, HTTP, "dr", first=own)

@@ -52,6 +52,7 @@ def priority(daemon):
     return get(daemon, "vrrp/instance/order/priority")
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("kind, parameters", [
     ("virtual-server", ["name=web"]), ("vrrp", ["instance=web", "priority=200"])])
 def test_the_cluster_agents_pass_the_tests_of_ocf(agents, daemon, kind, parameters):

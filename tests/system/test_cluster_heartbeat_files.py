@@ -144,6 +144,7 @@ def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, da
             agent.stop()
 
 
+@pytest.mark.release
 def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_factory):
     """The steps of each refusal work. The nodes have no systemd: Heartbeat is called itself."""
     def commit(agent, text):

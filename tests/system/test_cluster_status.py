@@ -109,6 +109,7 @@ def test_the_verdict_on_a_healthy_pair_has_no_alarm(tmp_path, daemon_factory):
             assert alarms_so_far(agent) == []
 
 
+@pytest.mark.release
 def test_the_verdict_misses_a_primary_and_a_resource(alone):
     node, agent = alone
     node.run("cibadmin", "-C", "-o", "constraints", "-X",
@@ -188,6 +189,7 @@ def test_the_verdict_misses_a_cluster_that_does_not_run(alone):
     wait_until_well(agent)
 
 
+@pytest.mark.release
 def test_the_verdict_follows_heartbeat(tmp_path, daemon_factory):
     cluster = HeartbeatCluster(tmp_path, start=False)
     with configured(cluster, daemon_factory, configuration()) as agents:

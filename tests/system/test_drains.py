@@ -188,6 +188,7 @@ def test_a_removed_server_can_be_forced_down(daemon, session, ipvs):
         held.process.kill()
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("order, content, weight", [("drain", "", 0),
                                                     ("override-weight", "<weight>3</weight>", 3)])
 def test_a_removed_server_keeps_its_order(daemon, session, ipvs, order, content, weight):
@@ -214,6 +215,7 @@ def test_a_removed_server_keeps_its_order(daemon, session, ipvs, order, content,
     wait_for(lambda: at(ipvs) == {TWO: 1}, "its end")
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("unties", [False, True])
 def test_a_removed_server_gets_no_sticky_client(daemon, session, ipvs, unties):
     noria(daemon, *"set director main parameters expire-quiescent-template".split(),

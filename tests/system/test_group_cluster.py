@@ -214,6 +214,7 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     wait_for_online(first, second)
 
 
+@pytest.mark.release
 def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
     first, second, _ = members
 
@@ -246,6 +247,7 @@ def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
                    for part in (f"location {name}-place", f"resource {name}")))
 
 
+@pytest.mark.release
 def test_a_standby_without_the_resource_agent_is_not_ready(members):
     first, second, _ = members
     agents = "/usr/lib/ocf/resource.d/pacemaker"
@@ -269,6 +271,7 @@ def test_a_standby_without_the_resource_agent_is_not_ready(members):
              pause=0.2)
 
 
+@pytest.mark.release
 def test_a_take_back_ends_only_when_a_returning_resource_runs(members):
     """pacemaker hides this start, so the resource seems stopped, as between two actions."""
     first, second, _ = members
@@ -295,6 +298,7 @@ def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
     assert 'id="old"' in cib(first) and "tried" not in cib(first)
 
 
+@pytest.mark.release
 def test_one_commit_of_a_group_changes_the_key_of_a_cluster_that_stays_whole(members):
     first, second, _ = members
     before = ring(first)
@@ -337,6 +341,7 @@ def test_a_group_tells_of_a_key_that_it_could_not_take_back(members):
     assert "after-undo" in cib(second) and ring(first) == before
 
 
+@pytest.mark.release
 def test_a_member_of_a_group_whose_cluster_is_down_does_not_refuse(members):
     first, second, _ = members
     stop_cluster(second)
@@ -350,6 +355,7 @@ def test_a_member_of_a_group_whose_cluster_is_down_does_not_refuse(members):
     assert "meanwhile" in cib(second) and 'id="lost"' not in cib(second)
 
 
+@pytest.mark.release
 def test_a_member_of_a_group_catches_up_with_the_key_of_its_cluster(members):
     first, second, third = members
     stop_cluster(second)

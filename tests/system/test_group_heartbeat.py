@@ -131,6 +131,7 @@ def assert_undone(member, *words):
     assert done.status and "does not start on" in " ".join((done.out + done.err).split()), done
 
 
+@pytest.mark.release
 def test_a_move_is_undone_if_heartbeat_cannot_start_the_group(members):
     first, second = members
     await_rest(members)

@@ -8,6 +8,7 @@ from shared_storage import vgremove_hangs_with_sanlock
 pytestmark = [pytest.mark.guests, pytest.mark.engine("LVM")]
 
 
+@pytest.mark.release
 def test_one_commit_of_a_group_makes_a_volume_or_a_volume_group():
     run = rig.boot("group_guests.py", disk=512)
     assert run.steps[-1:] == ["destroy"]

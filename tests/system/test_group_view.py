@@ -241,6 +241,7 @@ def test_group_member_that_reaches_only_some_stays_out(group_factory):
     wait_until_whole(bravo, other)
 
 
+@pytest.mark.release
 def test_group_advises_a_longer_failure_timeout_for_a_ring_that_breaks(group_factory):
     alpha, bravo = group_factory(2)
 

@@ -61,6 +61,7 @@ def test_a_root_counts_unless_it_is_unused_or_replaced(session, site):
     assert len(wait_state(session, site, "up")["changes"]) == 1
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("name, words", [("server", "sees"), ("client", "certificate-file")])
 def test_an_intermediate_counts_unless_it_is_unused_or_replaced(session, site, name, words):
     tls = site.tls

@@ -471,6 +471,7 @@ def comparable(column, rows):
     return rows
 
 
+@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.parametrize("configuration,edits,dead,may_differ", [
     (KEEPALIVED, (NORIA, TIMEOUTS), 2, MAY_DIFFER),

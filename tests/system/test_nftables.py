@@ -471,6 +471,7 @@ def test_a_flush_while_the_agent_is_down_is_drift_but_a_boot_is_not(agent, sessi
                                 "net.ipv4.vs.conntrack was turned off (repaired)")
 
 
+@pytest.mark.release
 def test_connections_outlive_a_reload_and_the_last_source_nat(agent, session, network, kept):
     def both(**wanted):
         return servers(virtual("web", **wanted) + virtual("six", V6.virtual, **wanted))
@@ -559,6 +560,7 @@ def fixture_standby(netns, network):
     ip("link delete dev out\nlink delete dev in\nlink delete dev sync", "standby")
 
 
+@pytest.mark.release
 def test_connections_of_a_fixed_source_survive_a_fail_over(standby, session, network, kept):
     def sync(role):
         return f"<sync-daemon><{role}><interface>sync</interface></{role}></sync-daemon>"

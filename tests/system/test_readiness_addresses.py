@@ -122,6 +122,7 @@ def test_readiness_leaves_a_bound_address_with_the_member_that_took_it_over(site
         assert max(losses) == 0
 
 
+@pytest.mark.release
 def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     holder, other = pair
     holder.do("configure", text=TRACK.format("true"))
@@ -139,6 +140,7 @@ def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     holder.do("configure", text=TRACK.format("false"))
 
 
+@pytest.mark.release
 def test_readiness_moves_a_bound_address_with_the_gateway_of_its_real_servers(site, pair):
     holder, other = pair
     for one in pair:

@@ -141,6 +141,7 @@ def test_readiness_needs_the_export_of_the_route(site, directors, old, new, foun
     configure_bird(site, bravo, recipe_of(bravo))
 
 
+@pytest.mark.release
 def test_readiness_warns_of_a_member_that_could_not_export(site, directors):
     alpha, bravo = directors
     bravo.do("drain", "--director")
@@ -244,6 +245,7 @@ def test_a_take_back_awaits_the_export(site, directors):
         wait_for_status(one, "well")
 
 
+@pytest.mark.release
 def test_a_router_id_of_several_directors_is_found(site, directors):
     def expect(configuration, found):
         configure_bird(site, bravo, configuration)
@@ -263,6 +265,7 @@ def test_a_router_id_of_several_directors_is_found(site, directors):
     assert "router-id-shared" not in bravo.noria().out
 
 
+@pytest.mark.release
 def test_readiness_is_asked_by_resume_and_force_overrides_it(site, directors):
     alpha, bravo = directors
     bravo.do("drain", "--director")

@@ -134,6 +134,7 @@ def fixture_site(ipvs, netns, daemon_factory):
         yield site
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("seed, rounds", list_plays())
 def test_servers_at_random(site, seed, rounds):
     last = int(os.environ.get("NORIA_ROUNDS", rounds))

@@ -19,6 +19,7 @@ def test_storage_that_two_nodes_share():
     assert run.status == 0
 
 
+@pytest.mark.release
 def test_sanlock_gives_the_volume_of_a_lost_node_to_another():
     """On one disk, without a cluster."""
     run = rig.boot("sanlock_guests.py", disk=512)

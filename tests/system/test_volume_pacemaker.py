@@ -126,6 +126,7 @@ def test_thirty_volumes_ban_their_peer_at_once(tmp_path):
         assert own.run("cibadmin", "--query").count("<rsc_location") == len(names)
 
 
+@pytest.mark.release
 def test_the_handler_does_not_wait_for_a_peer_whose_state_the_cluster_knows(tmp_path):
     with Cluster(tmp_path, resources=clone_of("r0"), fencing=True) as cluster:
         own, peer = cluster.nodes

@@ -11,12 +11,10 @@ import pytest
 import rig
 from volume_readiness_guests import SCENES
 
-pytestmark = [pytest.mark.guests, pytest.mark.engine("DRBD")]
+pytestmark = [pytest.mark.release, pytest.mark.guests, pytest.mark.engine("DRBD")]
 
-# A scene takes over a minute on a slow machine. CI keeps the guards of data, and a failed move.
-IN_CI = ("half_a_copy_is_back_first", "roles_in_a_group", "hand_over_to_a_broken_standby",
-         "half_a_copy_waits_for_a_word", "link_and_address_fail_together")
-FURTHER = tuple(name for name in SCENES[2] if name not in IN_CI)
+# On a slow machine, all scenes together would come near the time limit of a test.
+BOOTS = (tuple(SCENES[2])[:5], tuple(SCENES[2])[5:])
 
 
 @functools.cache
@@ -26,13 +24,11 @@ def play(servers, names=(), modules=""):
                     modules=modules, seconds=800 if servers == 2 else 1600)
 
 
-@pytest.mark.parametrize("name", [
-    *IN_CI, *(pytest.param(name, marks=pytest.mark.release) for name in FURTHER)])
+@pytest.mark.parametrize("name", SCENES[2])
 def test_a_pair(name):
-    play(2, IN_CI if name in IN_CI else FURTHER).check_scene(name)
+    play(2, next(names for names in BOOTS if name in names)).check_scene(name)
 
 
-@pytest.mark.release
 @pytest.mark.skipif("NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules")
 @pytest.mark.parametrize("name", SCENES[3])
 def test_three_nodes_with_drbd9(name):

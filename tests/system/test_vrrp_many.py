@@ -140,6 +140,7 @@ def test_a_burst_of_changes_asks_for_few_dumps(members):
     assert count_written() - before < 10 << 20, "a dump and its record have 0.3 MiB"
 
 
+@pytest.mark.release
 @pytest.mark.skipif(SANITIZED, reason="the memory is the sanitizer's")
 def test_a_preview_copies_an_instance_once_for_each_member(members):
     """A copy for each address took 786 MiB."""
