@@ -178,7 +178,8 @@ def test_a_word_before_a_weight_of_ldirectord_is_no_request():
 
 @pytest.mark.parametrize("socket", ["master", "other"])
 def test_the_mode_agentx_needs_the_socket_of_snmpd(socket):
-    script = f'mount -t tmpfs none /var && mkdir /var/agentx && : >/var/agentx/{socket} && "$@"'
+    # A mount on all of /var would hide a clone that lies there.
+    script = f'mount --mkdir -t tmpfs none /var/agentx && : >/var/agentx/{socket} && "$@"'
     text = "global_defs {;enable_snmp_checker;};" + checked("weight 1")
     xml = subprocess.check_output(
         ["unshare", "-m", "sh", "-c", script, "sh", BUILD / "noria-import", "--yang-dirs",
