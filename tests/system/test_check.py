@@ -1,7 +1,6 @@
 """The plug-ins of pytest for tools/check: the tiers, the queues, and what is recorded."""
 
 import os
-import pathlib
 import re
 import signal
 import subprocess
@@ -176,8 +175,9 @@ def test_an_agent_that_is_killed_behind_the_back_of_a_test_is_a_crash(tmp_path, 
 def test_the_crash_of_any_thread_would_be_noticed(daemon):
     """The kernel records the name of one thread."""
     processes = [daemon.process.pid, *children(daemon.process.pid, "noria-snmp")]
-    names = {name.read_text() for pid in processes
-             for name in pathlib.Path(f"/proc/{pid}/task").glob("*/comm")}
+    # Unlike a loop over /proc, ps passes over a thread that has just ended.
+    names = set(subprocess.check_output(["ps", "-Lo", "comm=", *map(str, processes)],
+                                        text=True).splitlines())
     assert len(names) > 1 and all(map(crashes.OURS.match, names))
 
 
