@@ -235,10 +235,10 @@ def test_pacemaker_hears_of_each_failure_of_a_service(host, tmp_path):
     host.no_alarm("volume-service-down")
 
 
+@pytest.mark.release
 @pytest.mark.guests
-@pytest.mark.parametrize("version", ["8.4", pytest.param("9", marks=[
-    pytest.mark.release, pytest.mark.skipif("NORIA_DRBD9" not in os.environ,
-                                            reason="NORIA_DRBD9 names no DRBD 9 modules")])])
+@pytest.mark.parametrize("version", ["8.4", pytest.param("9", marks=pytest.mark.skipif(
+    "NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules"))])
 def test_no_node_serves_without_an_acknowledged_record(tmp_path, version):
     """The primary dies after the cut of its link, and later again while its peer is current."""
     (tmp_path / "steps").write_text("""scene promotable
