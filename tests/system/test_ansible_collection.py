@@ -181,6 +181,7 @@ def try_collection(machines, folder, programs):
     change_members(play, machines, folder)
 
 
+@pytest.mark.release
 def test_the_collection_with_debians_ansible(machines, tmp_path):
     try_collection(machines, tmp_path, None)
 

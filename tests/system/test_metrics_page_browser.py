@@ -164,6 +164,7 @@ def test_metrics_page_says_that_its_login_has_ended(browser, url, daemon, user, 
     assert daemon.log().count("by HTTP failed") == failures and "late" not in browser.run(TEXT)
 
 
+@pytest.mark.release
 def test_metrics_page_shows_a_change_in_each_of_ten_tabs(browser, url, daemon):
     """Each tab notes when it has the change, since a look would bring the tab to the front."""
     first, tabs = browser.call("GET", "/window"), []
