@@ -14,7 +14,7 @@ import work_queue
 from engine_tests import engine_of
 
 MARKERS = (
-    "smoke: belongs to the smoke tier; the default tier also runs it under sanitizers",
+    "smoke: belongs to the smoke tier; the release tier also runs it under sanitizers",
     "release(part, ...): belongs to the release tier, and needs these parts of tools/packages",
     "solo: with 'release' and 'guests': measures times, so runs beside no other test",
     "sanitized: CI runs it under ASan and UBSan, and the release tier without them",
@@ -28,7 +28,6 @@ MARKERS = (
     "engine(name): tests this engine, so CI runs it on Debian 13",
     "both_debians: has a node on Debian 12 and one on Debian 13",
 )
-UNDER_SANITIZERS = ("smoke", "sanitized", "confined")
 
 
 def pytest_addoption(parser):
@@ -106,8 +105,11 @@ def runs_of(item, option):
         return
     once = tier == "default" and place == "host" and has(item, "sanitized") and not can_move(item)
     yield build, "release" if once else tier
-    if place in ("host", "lab") and any(has(item, marker) for marker in UNDER_SANITIZERS):
-        yield ("clang", "default") if place == "host" else ("sanitize", "release")
+    marked = has(item, "sanitized") or has(item, "confined")
+    if place == "host" and (marked or tier == "smoke"):
+        yield "clang", "default" if marked else "release"
+    if place == "lab" and (marked or tier == "smoke"):
+        yield "sanitize", "release"
     if place == "host" and has(item, "threads"):
         yield "thread", "release"
 

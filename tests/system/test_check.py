@@ -222,8 +222,9 @@ def test_a_test_has_not_passed_before_its_fixtures_have_ended(tmp_path, error, o
 @pytest.mark.parametrize("option, queues", [
     ("--tier=smoke", {"release-host": ["test_wire", "test_engine"], "release-lab": ["test_guest"]}),
     ("--tier=default", {"release-host": ["test_new", "test_child"],
-                        "clang-host": ["test_wire", "test_engine", "test_parser", "test_child"]}),
+                        "clang-host": ["test_parser", "test_child"]}),
     ("--tier=release", {**RARE, "sanitize-lab": ["test_guest"], "thread-host": ["test_engine"],
+                        "clang-host": ["test_wire", "test_engine"],
                         "release-host": ["test_parser"], "release-solo": ["test_twin"]}),
     ("--word=re", {**RARE, "release-host": ["test_wire"]})])
 def test_the_markers_give_each_run_one_tier_and_a_word_finds_any(tmp_path, option, queues):

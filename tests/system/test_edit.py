@@ -8,7 +8,7 @@ from daemon import NACM
 from netconf import (NULL, RpcError, item, items, real, server, servers, wait_for)
 from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.threads]
+pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback, pytest.mark.threads]
 
 
 def test_a_commit_reaches_running_and_the_engine(session):

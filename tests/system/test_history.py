@@ -13,7 +13,7 @@ from daemon import SOURCE, nacm
 from kit.access import GROUPS, HASH, RULES
 from netconf import RpcError, item, items, wait_for
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback]
 
 HISTORY = "urn:noria:yang:noria-history"
 LIMIT = 50

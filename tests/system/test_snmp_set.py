@@ -13,7 +13,7 @@ from kit.snmp import (COMMIT_FAILED, ENABLED, NO_ACCESS, NO_CREATION, REAL, VIRT
 from netconf import real, server, servers, wait_for
 from snmp_packet import GAUGE, SET, exchange, integer, message
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback]
 
 RESOURCE_UNAVAILABLE, NOT_WRITABLE = 13, 17
 WEB = servers(server("web", real("10.0.0.1", 80, "<weight>3</weight>") + real("10.0.0.2", 80),

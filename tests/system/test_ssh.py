@@ -15,7 +15,7 @@ from kit.ssh import (PASSWORD, connect, fixture_daemon, fixture_keys,  # noqa: F
                      hash_of)
 from netconf import BASE, END, item, items, wait_for
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback]
 
 
 @pytest.mark.parametrize("kind", ["ed25519", "ecdsa", "rsa"])

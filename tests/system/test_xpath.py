@@ -9,7 +9,7 @@ from lxml import etree
 from daemon import NACM, PERMIT_ADMIN, Daemon
 from netconf import SERVERS, RpcError, real, server, servers
 
-pytestmark = [pytest.mark.smoke, pytest.mark.loopback]
+pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback]
 
 DEFAULTS = "urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults"
 SPACES = {"n": NACM, "v": SERVERS, "m": "urn:noria:yang:noria-mail"}
