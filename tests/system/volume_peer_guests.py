@@ -49,6 +49,8 @@ def serve(alpha, bravo, more="", external=False):
         disk = node.disk("disk", SIZE)
         meta = meta_disk(node.disk("meta", SIZE)) if external else ""
         assert node.set(described(disk, more, volume=meta + file_system())) == ""
+        if node is bravo:  # In DRBD 8.4, a disk that comes amid the handshake can stay Negotiating.
+            bravo.reaches({"peer-disk0": "Inconsistent"})
         assert node.call(CREATE, "r0", 0) == ""
     alpha.reaches({"peer-disk0": "Inconsistent"})
     assert alpha.call(FORCE) == ""
