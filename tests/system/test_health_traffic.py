@@ -7,7 +7,7 @@ import time
 import pytest
 
 import real_servers
-from health import check, health, status
+from health import check, health, wait_state
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import HTTP, weights
 from kit.hosts import entered
@@ -59,11 +59,11 @@ BOTH = {"198.51.100.11": 1, "198.51.100.12": 1}
 SECOND = {"198.51.100.12": 1}
 
 
-def serve_from_both(session):
+def serve_from_both(session, webs):
     """Two new servers both serve at first. Then the one with the earlier result serves alone."""
     session.set(web_servers(TIMES + HTTP))
-    wait_for(lambda: all(status(session)[f"{address}:80"].get("state") == "up" for address in BOTH),
-             "the first checks")
+    for web in webs:
+        wait_state(session, web, "up")
     until(BOTH, MARGIN)
 
 
@@ -93,7 +93,7 @@ def test_who_waits_for_a_first_check_is_never_in_the_kernel(webs, daemon, sessio
 
 @pytest.mark.smoke
 def test_requests_go_around_what_fails(webs, session, ipvs):
-    serve_from_both(session)
+    serve_from_both(session, webs)
     with Traffic() as traffic:
         traffic.more(10)
         for fault, cure, limit in (
@@ -172,7 +172,7 @@ def test_slow_start(webs, session, ipvs):
 
 
 def test_a_clock_that_jumps_changes_nothing(move_clock, webs, session, ipvs):
-    serve_from_both(session)
+    serve_from_both(session, webs)
     for jump in (366 * 86400, -366 * 86400, 3600, -7200):
         move_clock(jump)
         stays(lambda: weights() == BOTH, "no verdict changes", 5 * INTERVAL)

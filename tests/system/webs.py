@@ -15,6 +15,7 @@ class Web:
     def __init__(self, number):
         self.number = number
         self.address = f"198.51.100.1{number}"
+        self.port = 80
         self.process = None
 
     def start(self):
