@@ -13,8 +13,10 @@ import tempfile
 
 from cli import noria
 from daemon import Daemon
+from deploy import expect, run, sorry, tags
 from kit.alarms import ALARMS, agentx, is_active, on_alarm
 from kit.clocks import YEAR, own_clock
+from kit.ssh import keygen
 from kit.steering import act, drain, judge, verdict
 from netconf import AGENT, SERVERS, real, server, servers, wait_for
 from vrrp import VRRP, action, instance, vrrp
@@ -68,16 +70,68 @@ def drain_and_check(session):
 
 def check_sorry_servers(session):
     """One sorry server is up, one is down, and one is on the host that is drained later."""
-    def sorry(address, content=""):
-        return f"<sorry-server><address>{address}</address><port>80</port>{content}</sorry-server>"
     checks = (f'<health xmlns="{HEALTH}"><warmup>0</warmup><retry>0</retry>'
               "<check-sorry-servers>true</check-sorry-servers>"
               "<check><name>fixed</name><on/></check></health>")
     failing = f'<health xmlns="{HEALTH}"><check><name>fixed</name><off/></check></health>'
-    session.set(servers(server("backed", real("10.0.3.1", 80) + checks + sorry("10.0.1.2") +
-                               sorry("10.0.3.3") + sorry("10.0.3.4", failing), "192.0.2.5", 80)))
+    backups = sorry(real("10.0.1.2", 80) + real("10.0.3.3", 80) + real("10.0.3.4", 80, failing))
+    session.set(servers(server("backed", real("10.0.3.1", 80) + checks + backups, "192.0.2.5", 80)))
     states = "virtual-servers/virtual-server/sorry-server/health/status/state"
     wait_for(lambda: sorted(session.get(states)) == ["down", "up", "up"], "the sorry servers")
+
+
+def order_by_tag(daemon, session):
+    """The drain of the tag blue also reaches a sorry server, and a second virtual server."""
+    session.set(servers(
+        server("tagged", real("10.0.4.1", 80, tags("blue", "rack")) +
+               real("10.0.4.2", 80, tags("canary")) + real("10.0.4.3", 80) + real("10.0.4.4", 80) +
+               sorry(real("10.0.4.9", 80, tags("blue"))), "192.0.2.6", 80) +
+        server("six", real("2001:db8::1", 80, tags("blue")) + real("2001:db8::2", 80),
+               "2001:db8:1::1", 80)))
+    run(daemon, "call drain-tag tag blue timeout 0 wait-for persistence reason release")
+    run(daemon, "call override-weight-tag tag canary weight 5 until 2100-01-01T00:00:00Z")
+
+
+def drain_as_team(daemon):
+    """The user eve has rights on one virtual server, so her drain of a host is of another kind."""
+    def commit(*lines):
+        done = noria(daemon, "configure", text="\n".join([*lines, "commit\n"]))
+        assert done.status == 0, done.err
+    key = daemon.folder / "key"
+    path = "/noria-virtual-server:virtual-servers/virtual-server[name='tagged']"
+    public = " ".join(keygen(key, "ed25519").split()[:2])
+    commit(f"set netconf-server listen team address 127.0.0.1 port {daemon.ssh_port}",
+           f"set netconf-server user eve authorized-key '{public}'",
+           "set nacm groups group team user-name eve", "set nacm rule-list team group team",
+           f'set nacm rule-list team rule own action permit access-operations exec path "{path}"')
+    done = noria(daemon, "-H", f"eve@127.0.0.1:{daemon.ssh_port}", "call", "drain-host", "address",
+                 "10.0.4.3", "timeout", "0", NORIA_SSH=(
+                     f"ssh -F none -i {key} -o StrictHostKeyChecking=no -o BatchMode=yes "
+                     "-o UserKnownHostsFile=/dev/null"))
+    assert done.status == 0, done.err
+    commit("delete netconf-server listen team", "delete netconf-server user eve")
+
+
+def fail_below_floor(daemon, session):
+    """Both servers fail, and min-servers keeps the one that has failed last."""
+    def checked(address):
+        (daemon.folder / address).write_text("0\n")
+        return real(address, 80, f'<health xmlns="{HEALTH}"><check><name>flag</name><file><path>'
+                    f"{daemon.folder / address}</path><weight>0</weight><initial>1</initial>"
+                    "</file></check></health>")
+
+    def wait_for_states(*states):
+        wait_for(lambda: session.get("virtual-servers/virtual-server[name='floor']/real-server/"
+                                     "health/status/state") == list(states), f"{states}")
+    floor = (f'<health xmlns="{HEALTH}"><warmup>0</warmup><retry>0</retry>'
+             "<min-servers>1</min-servers></health>")
+    session.set(servers(server("floor", checked("10.0.5.1") + checked("10.0.5.2") + floor,
+                               "192.0.2.7", 80)))
+    wait_for_states("up", "up")
+    (daemon.folder / "10.0.5.1").unlink()
+    wait_for_states("down", "up")
+    (daemon.folder / "10.0.5.2").unlink()
+    expect(session, "health/status/exception", {"floor 10.0.5.2": "kept"})
 
 
 def order_as_cluster_manager(session):
@@ -160,6 +214,9 @@ def main():
                 find(session)
                 check_sorry_servers(session)
                 drain_and_check(session)
+                order_by_tag(daemon, session)
+                drain_as_team(daemon)
+                fail_below_floor(daemon, session)
                 watch(daemon)
                 revoke(daemon, session)
             wait_for((daemon.state / "status").exists, "a change of the status")

@@ -23,6 +23,8 @@ set virtual-server web address 192.0.2.80:80 real-server 10.0.0.1:80 weight 3
 set virtual-server web description 'Kasse für alle'
 set virtual-server web sorry-server 10.0.0.9:80 health check fixed on
 set virtual-server web health check-sorry-servers true
+set virtual-server web health min-servers 1
+set virtual-server web real-server 10.0.0.1:80 tag blue
 set netconf-server user admin password 'an example'
 set snmp-agent user ann password 'another example'
 set snmp-agent user bob auth protocol sha1 password 'a third example'

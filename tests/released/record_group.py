@@ -61,6 +61,19 @@ def send_traps_as_local_user(alpha: Member) -> None:
     alpha.do("commit")
 
 
+def order_by_tag(alpha: Member, bravo: Member) -> None:
+    """Each member gives an order for a tag. A commit then ends one of the drains."""
+    entry = "set virtual-server tagged"
+    alpha.commit(f"{entry} address 192.0.2.7:80 real-server 10.0.4.4:80",
+                 *(f"{entry} real-server 10.0.4.{host}:80 tag {tag}"
+                   for host, tag in ((1, "blue"), (2, "canary"), (3, "blue"))),
+                 f"{entry} sorry-server 10.0.4.9:80 tag blue")
+    alpha.do("call", "drain-tag", "tag", "blue", "timeout", "0", "reason", "release")
+    bravo.do("override-weight", "--tag", "canary", "5")
+    bravo.commit("delete virtual-server tagged real-server 10.0.4.3:80")
+    bravo.commit(f"{entry} real-server 10.0.4.3:80 tag blue")
+
+
 def work(alpha: Member, bravo: Member) -> None:
     """A member value, a placement and an order; then each side has commits that the other lacks."""
     make_up_boot(alpha, bravo)
@@ -77,11 +90,17 @@ def work(alpha: Member, bravo: Member) -> None:
     alpha.do("drain", "--host", "198.51.100.11", "--reason", "new disk")
     # 'noria group maintenance' would wait for the drain, which does not end with null backends.
     bravo.do("call", "begin-maintenance", "force", "true", "reason", "new fan")
-    agree([alpha, bravo], {"198.51.100.11": "drain", bravo.address: "drain"})
+    order_by_tag(alpha, bravo)
+    agree([alpha, bravo], {"198.51.100.11": "drain", bravo.address: "drain", "10.0.4.1": "drain",
+                           "10.0.4.2": "override-weight"})
     bravo.stop()
     commit(alpha, server("web", 1, weight=5) + no_server("old"))
+    alpha.do("set", "virtual-server", "tagged", "description", "commented")
+    alpha.do("commit", "--comment", "apart on alpha")
     alpha.stop()
     commit(bravo.start(), server("web", 1, more="<scheduler>lc</scheduler>") + server("new", 4))
+    bravo.do("set", "virtual-server", "new", "description", "commented")
+    bravo.do("commit", "--comment", "apart on bravo")
     bravo.stop()
 
 

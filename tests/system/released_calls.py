@@ -119,6 +119,12 @@ NORIA_LINES = [
     "set virtual-server backed health check-sorry-servers true check fixed on", "commit",
     "drain --host 10.0.0.9", "resume --host 10.0.0.9", "commit --cancel",
     "set snmp-agent user ann privacy protocol aes password an-example", "commit",
+    "set virtual-server tagged address 192.0.2.3:80 real-server 10.0.1.1:80 tag blue",
+    "set virtual-server tagged real-server 10.0.1.2:80 tag green", "commit --yes",
+    "servers --tag blue", "servers --tag red", "override-weight --tag blue 5",
+    "drain --tag blue --reason release", "drain --tag green", "drain --tag green --force",
+    "drain --tag red", "resume --tag blue --wait", "resume --tag green", "rollback 2 --redo",
+    "discard", "log -n 3",
 ]
 
 # The agent lists the metrics of IPVS only with its real backend. That one gets an empty network.
@@ -192,6 +198,11 @@ BACKED = server("backed", f"""<health xmlns="{HEALTH}">
 <inherit-checks>false</inherit-checks><check><name>own</name><on/></check></health></sorry-server>
 <sorry-server><address>10.0.0.9</address><port>80</port></sorry-server>
 {real("10.0.0.7", 80)}""", "192.0.2.2", 80)
+
+TAGGED = server("tagged", f"""<health xmlns="{HEALTH}"><min-servers>1</min-servers></health>
+<sorry-server><address>10.0.1.9</address><port>80</port><tag>blue</tag></sorry-server>
+{real("10.0.1.1", 80, "<tag>blue</tag>")}{real("10.0.1.2", 80, "<tag>green</tag>")}""",
+                "192.0.2.3", 80)
 
 REQUESTS = [
     *(edit(part) for part in (servers(WEB), MAIL, ROUTER, DIRECTOR, ACCESS, SNMP)),
@@ -267,6 +278,13 @@ REQUESTS = [
     f'<get><filter type="xpath" xmlns:s="{SERVERS}" xmlns:o="{OPERATIONS}" '
     'select="//s:sorry-server/o:order/o:kind"/></get>',
     order("resume-host", "<address>10.0.0.9</address>"),
+    edit(servers(TAGGED)), order("override-weight-tag", "<tag>blue</tag><weight>5</weight>"),
+    order("drain-tag", "<tag>blue</tag><reason>release</reason>"),
+    *(order("drain-tag", f"<tag>green</tag>{guard}")
+      for guard in ("", "<keep-serving>true</keep-serving>", "<force>true</force>")),
+    order("drain-tag", "<tag>red</tag>"),
+    *(order("resume-tag", f"<tag>blue</tag><reason>{why}</reason>") for why in ("old", "release")),
+    order("resume-tag", "<tag>green</tag>"),
     f'<perform xmlns="{NULL}"><say>hello</say></perform>',
     "<reboot/>", "<get-config/>",
     "<delete-config><target><startup/></target></delete-config>",
@@ -280,7 +298,7 @@ def leaves(text, values):
         value = re.sub(r"^\w+:(?=[a-z][\w-]*$)", "", (element.text or "").strip())  # any prefix
         if path.endswith("/listen/port"):
             value = ""  # a free one
-        if path == "/effect/text":
+        if path in ("/effect/text", "/warning"):
             value = ""  # may be reworded
         found.add(f"{path} = {value}" if values and value and not len(element) else path)
         for child in element:

@@ -6,7 +6,7 @@ from deploy import expect, read, run, sorry, tags
 from group_sync import in_sync
 from kit.daemons import configured
 from kit.networks import Network
-from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
+from kit.upgrades import (OWN_SYSTEM, THIS_TREE, V0_7_0, fixture_pair,  # noqa: F401 (a fixture)
                           install)
 from netconf import RpcError, real, server, servers
 from users import Users
@@ -127,7 +127,7 @@ def test_a_tag_reaches_all_members(tmp_path):
                 expect(session, KIND, {})
 
 
-@pytest.mark.parametrize("release, before", [pytest.param(LAST, OWN_SYSTEM, id=LAST)])
+@pytest.mark.parametrize("release, before", [pytest.param(V0_7_0, OWN_SYSTEM, id=V0_7_0)])
 def test_an_older_member_is_named_in_the_refusal_of_a_tag(pair, release):  # noqa: F811
     new, old = pair
     install(new, THIS_TREE, OWN_SYSTEM)

@@ -5,6 +5,7 @@ import shutil
 import pytest
 
 from daemon import SOURCE
+from deploy import read, run
 from kit.alarms import LIST, alarm
 from kit.clocks import YEAR, seconds_of
 from kit.notifications import Subscriber
@@ -17,6 +18,9 @@ RELEASES = sorted(folder.name for folder in (SOURCE / "tests" / "released").iter
                   if (folder / "acknowledged").exists())
 REASON = 'two\nlines, a\ttab, "quotes" & an umlaut: ä'
 SORRY = "virtual-servers/virtual-server/sorry-server"
+SELECTIONS_SINCE = "2027-01-09"
+BLUE = ("tagged 10.0.4.1", "tagged 10.0.4.9", "six 2001:db8::1")
+CANARY, TEAM = "tagged 10.0.4.2", "tagged 10.0.4.3"
 
 
 @pytest.fixture(name="release", params=RELEASES)
@@ -61,6 +65,16 @@ def check_sorry_servers(session):
             "the verdict is the stored one")
 
 
+def check_selections(session):
+    assert {key: kind for key, kind in read(session, "order/kind").items()
+            if key.startswith(("tagged ", "six "))} == {
+        **dict.fromkeys((*BLUE, TEAM), "drain"), CANARY: "override-weight"}
+    assert [read(session, "order/reason")[key] for key in BLUE] == ["release"] * 3
+    assert read(session, "order/weight")[CANARY] == "5"
+    assert read(session, "order/until")[CANARY].startswith("2100-01-01T00:00:00")
+    assert read(session, "order/owner")[TEAM] == hosts(session)["10.0.4.3"]["owner"] == "eve"
+
+
 def check_all(session, release):
     check_steering(session)
     assert session.get("vrrp/instance/order/kind") == ["priority"], "the others are over"
@@ -90,6 +104,9 @@ def check_all(session, release):
         assert not any(text.startswith("watched: ") for text in comments), "one revision for each"
     if release >= "2027-01-05":
         check_sorry_servers(session)
+    if release >= SELECTIONS_SINCE:
+        check_selections(session)
+        assert read(session, "health/status/exception") == {"floor 10.0.5.2": "kept"}
 
 
 def test_what_a_release_has_stored_is_taken_over(daemon, release):
@@ -104,6 +121,21 @@ def test_what_a_release_has_stored_is_taken_over(daemon, release):
         check_all(session, release)
 
 
+@pytest.mark.parametrize("release", [each for each in RELEASES if each >= SELECTIONS_SINCE])
+def test_an_order_of_a_release_still_belongs_to_its_tag_or_its_team(daemon):
+    assert "already has a drain" in run(daemon, "drain --tag rack")
+    assert "serves again" not in run(daemon, "resume --tag blue")
+    for line in ("set virtual-server six real-server 10.0.4.3:80 forwarding-method tun",
+                 "commit --no-watch"):
+        run(daemon, line)
+    with daemon.session() as session:
+        kinds = read(session, "order/kind")
+        assert {*BLUE, TEAM, "six 10.0.4.3"} & set(kinds) == {TEAM}, "a later server has no order"
+        run(daemon, "resume --host 10.0.4.3")
+        run(daemon, "resume --tag canary")
+        assert set(kinds) - set(read(session, "order/kind")) == {CANARY, TEAM}
+
+
 def test_past_events_of_a_release_are_told(daemon, release):
     with Subscriber(daemon.socket) as session:
         session.subscribe("<startTime>2026-01-01T00:00:00Z</startTime>")
@@ -114,6 +146,8 @@ def test_past_events_of_a_release_are_told(daemon, release):
         assert event.findtext("reason") == REASON
         if release >= "2027-01-05":
             session.next("sorry-server-state-change", address="10.0.3.4", state="down")
+        if release >= SELECTIONS_SINCE:
+            session.next("order-change", kind="drain", tag="blue")
         if release >= "2027-01-03":
             session.next("watched-commit", outcome="kept")
             session.next("watched-commit", outcome="rolled-back")

@@ -5,6 +5,7 @@ import shutil
 import pytest
 
 from daemon import SOURCE
+from deploy import read
 from group_sync import in_sync, servers
 from kit.device_groups import SECOND, links
 from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
@@ -32,6 +33,20 @@ def wait_for_reasons(members, expected):
     wait_for(lambda: all(reasons(member) == expected for member in members), f"{expected} on all")
 
 
+def check_tags(members):
+    """A commit has ended the drain of 10.0.4.3, which has the tag blue, too."""
+    def expect_orders(member, tagged):
+        with member.session() as session:
+            wait_for(lambda: {key: kind for key, kind in read(session, "order/kind").items()
+                              if key.startswith("tagged ")} == tagged, f"{tagged}")
+    canary = {"tagged 10.0.4.2": "override-weight"}
+    for member in members:
+        expect_orders(member, {**canary, "tagged 10.0.4.1": "drain", "tagged 10.0.4.9": "drain"})
+    assert "serves again" not in members[1].do("resume", "--tag", "blue")
+    for member in members:
+        expect_orders(member, canary)
+
+
 @pytest.mark.parametrize("release", RELEASES, ids=lambda folder: folder.name)
 def test_a_group_of_a_release_is_taken_over(group_factory, release):
     has_gap = release.name >= "2027-01-04"
@@ -47,6 +62,13 @@ def test_a_group_of_a_release_is_taken_over(group_factory, release):
         check_unsorted(bravo, "sh")
     if release.name >= "2027-01-02":
         shared.add("local")
+    if release.name >= "2027-01-09":
+        shared.add("tagged")
+        check_tags(members)
+        for member, other in ((alpha, bravo), (bravo, alpha)):
+            with member.session() as session:
+                comments = " ".join(session.get("history/revision/comment"))
+            assert f"apart on {other.name}" in comments, "the version log has kept the comment"
     assert set(servers(alpha)) == shared | {"own"} and set(servers(bravo)) == shared
     for member, description in ((alpha, None), (bravo, "of bravo")):
         web = servers(member)["web"]

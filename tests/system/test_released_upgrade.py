@@ -20,8 +20,7 @@ from netconf import wait_for
 from playbooks import PLAYBOOKS, ansible, calm_settings, fleet_player, host, play_of
 
 # Shared settings that the last release does not know, with a value for each.
-NEW_SETTINGS = {"virtual-server web health min-servers": "0",
-                "virtual-server web health selects-role": "false"}
+NEW_SETTINGS = {}
 
 # What the manual's steps quote, but do not tell the reader to run.
 NAMES = {"startup", "noria"}
