@@ -3,7 +3,7 @@
  * it changes and every few seconds. Any member can therefore show the whole group without querying
  * it. A summary looks like this:
  *
- *     {"time": NANOSECONDS, "version": "0.8.0", "verdict": "well", "summary": "All is well",
+ *     {"time": NANOSECONDS, "version": "0.9.0", "verdict": "well", "summary": "All is well",
  *      "alarms": 0, "virtual-servers": 1, "masters": {"web": true}, "primaries": {},
  *      "standbys": {"mail": "192.0.2.12"}, "addresses": {"192.0.2.80": true}}
  *

@@ -14,7 +14,7 @@
 #define GROUP_PROTOCOL 1
 
 /** The oldest version that works in a group with this one. It is the last release. */
-#define GROUP_OLDEST_VERSION "0.7.0"
+#define GROUP_OLDEST_VERSION "0.8.0"
 
 /** How a member begins its refusal of another protocol. Its version and a space follow. */
 #define GROUP_VERSION_PHRASE "The group runs Noria "

@@ -313,7 +313,7 @@ struct report *report_receive(const void *data, size_t size, int64_t *question)
 {
     json_auto_t *json = json_loadb(data, size, 0, NULL);
     *question = read_number(json, REPORT_QUESTION);
-    return json_object_get(json, REPORT_NAMES) ? report_new(TAKE(json)) : NULL;
+    return json_object_get(json, REPORT_FRAGILE) ? report_new(TAKE(json)) : NULL;
 }
 
 struct report *report_copy_findings(const struct report *report)

@@ -16,8 +16,8 @@
  * "causes"    a hash of the kind and the resource of the fault that the reason names
  * "orders"    the text of an operator's order
  * "outages"   the text of the first critical fault that is not inferred from traffic
- * "sorry"     true if each of those faults leaves the clients a sorry page; not in 0.7.0
- * "fragile"   true if the service would not outlive the loss of a node; not in 0.7.0
+ * "sorry"     true if each of those faults leaves the clients a sorry page
+ * "fragile"   true if the service would not outlive the loss of a node
  * "failing"   the bits of the critical faults that do not affect readiness
  * "starts"    [text, bits] of the checks that have not passed since the start
  * "names"     an enum fault_mark for the name of each fault
@@ -88,8 +88,9 @@ json_t *report_new_section(void);
 struct report *report_new(json_t *json);
 
 /**
- * Decode another member's message. Return NULL unless it is a report with the section "names". So a
- * member that is too old for the group counts as one that sends no report.
+ * Decode another member's message. Return NULL unless it is a report with the section "fragile",
+ * which no release before GROUP_OLDEST_VERSION sends. So a member that is too old for the group
+ * counts as one that sends no report.
  * @param[out] question See exchange.c. Even such a member needs the answer before it yields.
  */
 struct report *report_receive(const void *data, size_t size, int64_t *question);

@@ -1,6 +1,6 @@
 namespace: noria
 name: noria
-version: 1.4.0
+version: 1.5.0
 readme: README.md
 authors:
   - Noria maintainers

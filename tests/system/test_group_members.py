@@ -260,12 +260,12 @@ def test_group_is_joined_by_netconf_with_the_whole_token(group_factory):
                                  "</invite>")
         token = re.search(r">(noria1-\w+)</token>", invitation)[1]
         join = (f'<join xmlns="{GROUP}"><password>{token}</password><protocol>1</protocol>'
-                f"<version>0.7.0</version><name>bravo</name><address>{bravo.address}</address>"
+                f"<version>0.8.0</version><name>bravo</name><address>{bravo.address}</address>"
                 "</join>")
         with pytest.raises(RpcError, match="does not know the token"):
             inviter.rpc(join.replace(token, token[:-1]))
-        with pytest.raises(RpcError, match="upgrade it to 0.7.0"):
-            inviter.rpc(join.replace(">0.7.0<", ">0.6.0<"))
+        with pytest.raises(RpcError, match="upgrade it to 0.8.0"):
+            inviter.rpc(join.replace(">0.8.0<", ">0.7.0<"))
         admission = re.search("<membership.*</configuration>", inviter.rpc(join), re.S)[0]
         joiner.rpc(f'<enter xmlns="{GROUP}">{admission}</enter>')
         wait_until_whole(alpha, bravo)

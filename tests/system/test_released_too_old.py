@@ -5,7 +5,7 @@ import pytest
 from kit.networks import Network
 from kit.nodes import ADDRESS
 from kit.pairs import instance
-from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, V0_6_0,  # noqa: F401 (a fixture)
+from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, V0_7_0,  # noqa: F401 (a fixture)
                           fixture_pair, install)
 from netconf import wait_for
 
@@ -15,11 +15,11 @@ pytestmark = pytest.mark.release
 def test_no_join_mixes_this_version_with_one_that_is_too_old(tmp_path):
     with Network(tmp_path) as network:
         new, old = network.add(), network.add()
-        install(old, V0_6_0, OWN_SYSTEM)
+        install(old, V0_7_0, OWN_SYSTEM)
         try:
             for joiner, inviter in ((old.start(), new.start()), (new, old)):
                 refused = joiner.noria("group", "join", inviter.invite(), "--yes")
-                assert refused.status != 0 and "to 0.7.0" in refused.err, refused
+                assert refused.status != 0 and "to 0.8.0" in refused.err, refused
                 assert len(inviter.status().findall("member")) == 1
                 assert joiner.status().find("member") is None
                 inviter.do("group", "leave")
@@ -33,11 +33,11 @@ def test_a_member_that_is_too_old_is_neither_well_nor_ready_until_its_upgrade(pa
     new, old = pair
     new.commit(*instance("web", 51, ADDRESS))
     new.comes_to_serve()
-    install(old, V0_6_0, OWN_SYSTEM)
+    install(old, V0_7_0, OWN_SYSTEM)
     old.restart()
     install(new, THIS_TREE, OWN_SYSTEM)
     new.restart()
-    wait_for(lambda: "upgrade it to 0.7.0 first" in new.noria().out, "the advice", pause=0.3)
+    wait_for(lambda: "upgrade it to 0.8.0 first" in new.noria().out, "the advice", pause=0.3)
     assert new.noria().status == 1
     new.comes_to_serve()
     status = new.status()

@@ -87,7 +87,7 @@ static void the_judge_compares_what_members_hold(void **state)
         {"group-address-shared", HOLDS("addresses", "10.0.0.1"), HOLDS("addresses", "10.0.0.1")},
         {"group-versions-differ", SUMMARY(""), "{\"version\":\"" GROUP_OLDEST_VERSION "\"}"},
         {"group-versions-differ", SUMMARY(""), "{\"version\":\"0.100.0\"}"},
-        {"member-too-old", SUMMARY(""), "{\"version\":\"0.6.0\"}"},
+        {"member-too-old", SUMMARY(""), "{\"version\":\"0.7.0\"}"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_string_equal(judged((struct pair){{.present = true, .sync_state = "level"},

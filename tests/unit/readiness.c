@@ -261,8 +261,8 @@ static void only_a_fault_of_the_standby_is_a_warning(void **state)
 
 static void a_member_that_is_too_old_is_never_ready(void **state)
 {
-    static const char *const messages[] = {FIT(0) ",\"question\":7}",
-                                           FIT(0) ",\"question\":7,\"names\":{}}"};
+    static const char *const messages[] = {FIT(0) ",\"question\":7,\"names\":{}}",
+                                           FIT(0) ",\"question\":7,\"names\":{},\"fragile\":{}}"};
     for (unsigned is_current = 0; is_current < COUNT(messages); is_current++) {
         const char *message = messages[is_current];
         int64_t question;

@@ -15,8 +15,7 @@ from kit.networks import Network
 from kit.nodes import ADDRESS
 
 THIS_TREE, LAST = None, "last"
-V0_6_0 = "daa3727b"  # too old for a group with this tree, but a single node may come from it
-V0_7_0 = "a15cf563"
+V0_7_0 = "a15cf563"  # too old for a group with this tree, but a single node may come from it
 OWN_SYSTEM = Debian(platform.freedesktop_os_release().get("VERSION_CODENAME"))
 BOTH, RARE = pytest.mark.both_debians, pytest.mark.release
 

@@ -10,7 +10,7 @@ from . import group
 from .session import Failure, Session, leaves, noria, ticks
 
 PROTOCOL = 1
-OLDEST_VERSION = "0.7.0"  # as in agent/group/token.h
+OLDEST_VERSION = "0.8.0"  # as in agent/group/token.h
 SECRET = slice(27, 43)  # of a token's octets, as agent/group/token.c packs them
 
 
