@@ -113,7 +113,7 @@ static void write_terms(struct text *out, const struct transaction_request *requ
     wire_add_number(out, terms ? terms->timeout : 0);
     wire_add_string(out, terms ? terms->persist : NULL);
     if (terms && terms->after_watch && terms->after_watch->confirmed)
-        wire_add_string(out, terms->after_watch->persist); /* 0.7.0 ignores this field. */
+        wire_add_string(out, terms->after_watch->persist);
 }
 
 static void read_terms(struct run *run)

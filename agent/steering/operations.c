@@ -370,8 +370,6 @@ static enum outcome check_selection(const struct giving *giving, struct selectio
     enum outcome outcome = DONE;
     if (!order->kind && order->selector == STEERING_BY_ADDRESS)
         outcome = narrow_to_drained(giving, selection);
-    else if (order->kind || !selection->count)
-        outcome = selection_check_members(call);
     if (outcome == DONE)
         outcome = selection_check(call, selection,
                                   order->kind ? steering_order_name(order->kind) : "resume");

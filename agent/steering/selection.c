@@ -1,20 +1,15 @@
 #include "agent/steering/selection.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "agent/access/access.h"
 #include "agent/core/agent.h"
 #include "agent/core/backend.h"
 #include "agent/core/origin.h"
 #include "agent/datastore/lookup.h"
-#include "agent/group/group.h"
 #include "base/cleanup_tree.h"
 
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
-
-/* The first version that has tags, and that keeps an order of a sorry server's own. */
-#define SELECTIONS_SINCE "0.8.0"
 
 void selection_find(const struct backend_call *call, struct selection *selection)
 {
@@ -81,22 +76,6 @@ enum outcome selection_check(struct backend_call *call, const struct selection *
     for (size_t i = 0; outcome == DONE && !access.all && i < selection->count; i++)
         outcome = check_server(call, &access, selection->servers[i], action);
     return outcome;
-}
-
-enum outcome selection_check_members(struct backend_call *call)
-{
-    struct group *group = call->backend->agent->group;
-    struct group_member members[GROUP_MEMBERS_MAX];
-    const size_t count = group ? group_members(group, members) : 0;
-    for (const struct group_member *member = members; member < members + count; member++) {
-        const char *version = group_member_version(group, member->id);
-        if (version && strverscmp(version, SELECTIONS_SINCE) < 0)
-            return refuse(&call->error, TAG_OPERATION_NOT_SUPPORTED, NULL,
-                          "%s runs Noria %s, which knows no orders for a tag, or for a team's "
-                          "host: upgrade it first.",
-                          member->name, version);
-    }
-    return DONE;
 }
 
 bool selection_allows_whole_host(const struct backend_call *call)

@@ -31,9 +31,6 @@ void selection_clear(struct selection *selection);
 enum outcome selection_check(struct backend_call *call, const struct selection *selection,
                              const char *action);
 
-/** Refuse a call, with call->error set, while a member of the group knows no such orders. */
-enum outcome selection_check_members(struct backend_call *call);
-
 /** Return whether the caller may give the call's order to a whole host, whoever gets that later. */
 bool selection_allows_whole_host(const struct backend_call *call);
 

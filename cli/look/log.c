@@ -26,9 +26,6 @@
 /* The width of the time column. An event's text stays to the right of it. */
 #define INDENT 21
 
-/* The parameter that replays only the newest events. An agent of 0.7.0 lacks it. */
-#define REPLAY_LAST "/notifications:create-subscription/noria-agent:replay-last"
-
 #define XMLNS_AGENT "xmlns=\"urn:noria:yang:noria-agent\""
 
 /* Beyond so many events, the whole log is replayed. */
@@ -243,12 +240,7 @@ static enum status replay(struct session *session, struct choice *choice, const 
 static enum status show_events(struct session *session, struct choice *choice, const char *start,
                                bool follow)
 {
-    struct error err = {0};
-    const struct ly_ctx *ctx = session_schema(session, &err);
-    if (!ctx)
-        return command_failed(&err), STATUS_UNKNOWN;
-    const bool tries = choice->last < TAIL_MAX && !choice->all && !choice->name_count &&
-                       lys_find_path(ctx, NULL, REPLAY_LAST, 0);
+    const bool tries = choice->last < TAIL_MAX && !choice->all && !choice->name_count;
     for (size_t tail = 2 * choice->last + 10, round = 0; tries && round < TRIALS && tail < TAIL_MAX;
          tail *= 8, round++) {
         struct choice trial = {.holds = true, .last = 0};

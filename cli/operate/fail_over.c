@@ -149,41 +149,26 @@ static enum status report_missing(const char *name)
 /*
  * Check with a dry run that another node is ready, and print the warnings. Errors other than "not
  * ready" are left to the real request.
- * @param[out] is_unknown The agent does not understand the request. May be NULL.
  */
 static enum status check_takers(struct session *session, struct batch batch,
-                                const struct fail_over *request, bool *is_unknown)
+                                const struct fail_over *request)
 {
     struct error err = {0};
     AUTO_TREE struct lyd_node *reply = NULL;
     /* Outside a group, only a request with "wait" is a planned move. */
     AUTO_FREE char *xml = write_action("fail-over", DRY_RUN "<wait>1</wait>", batch,
                                        &(struct fail_over){.force = request->force});
-    const enum outcome outcome = move_call_patiently(session, xml, &reply, &err);
+    move_call_patiently(session, xml, &reply, &err);
     move_print_warnings(reply);
     if (same_string(err.app_tag, "not-ready") || same_string(err.app_tag, "not-ready-yet"))
         return command_failed(&err);
-    if (is_unknown)
-        *is_unknown = outcome == FAILED || (outcome == REFUSED && err.tag == TAG_UNKNOWN_ELEMENT);
     error_clear(&err);
     return STATUS_WELL;
 }
 
-/* An agent of version 0.7.0 takes only one instance in a request. */
-static enum status hand_over_singly(struct session *session, struct batch batch,
-                                    const struct fail_over *request)
-{
-    enum status status = STATUS_WELL;
-    for (size_t i = 0; status == STATUS_WELL && i < batch.count; i++)
-        status = check_takers(session, pick_one(batch, i), request, NULL);
-    for (size_t i = 0; status == STATUS_WELL && i < batch.count; i++)
-        status = hand_over(session, pick_one(batch, i), request);
-    return status;
-}
-
 static enum status fail_over_begin(struct session *session, const struct fail_over *request)
 {
-    bool read, is_unknown = false;
+    bool read;
     AUTO_TREE struct lyd_node *data = read_instances(session, "", &read);
     struct batch batch = {0};
     DATA_FOR(data, "instance", instance)
@@ -191,9 +176,9 @@ static enum status fail_over_begin(struct session *session, const struct fail_ov
             ARRAY_APPEND(batch.names, batch.count, batch.room, data_text(instance, "name"));
     if (!batch.count)
         return read ? report_missing(request->name) : STATUS_UNKNOWN;
-    enum status status = check_takers(session, batch, request, &is_unknown);
+    enum status status = check_takers(session, batch, request);
     if (status == STATUS_WELL)
-        status = (is_unknown ? hand_over_singly : hand_over)(session, batch, request);
+        status = hand_over(session, batch, request);
     free((void *)batch.names);
     return status;
 }

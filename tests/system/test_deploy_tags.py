@@ -6,8 +6,6 @@ from deploy import expect, read, run, sorry, tags
 from group_sync import in_sync
 from kit.daemons import configured
 from kit.networks import Network
-from kit.upgrades import (OWN_SYSTEM, THIS_TREE, V0_7_0, fixture_pair,  # noqa: F401 (a fixture)
-                          install)
 from netconf import RpcError, real, server, servers
 from users import Users
 from verdict import Verdict
@@ -125,23 +123,6 @@ def test_a_tag_reaches_all_members(tmp_path):
         for member in pair:
             with member.session() as session:
                 expect(session, KIND, {})
-
-
-@pytest.mark.parametrize("release, before", [pytest.param(V0_7_0, OWN_SYSTEM, id=V0_7_0)])
-def test_an_older_member_is_named_in_the_refusal_of_a_tag(pair, release):  # noqa: F811
-    new, old = pair
-    install(new, THIS_TREE, OWN_SYSTEM)
-    new.restart()
-    in_sync(*pair)
-    for setting in ("real-server 127.0.0.2:80 tag blue", "health min-servers 1",
-                    "health selects-role true"):
-        new.do("set", "virtual-server", "web", *setting.split())
-        refused = new.noria("commit")
-        assert refused.status == 1 and old.name in refused.err, refused
-        new.do("discard")
-    for line in ("drain --tag blue", "resume --tag blue", "override-weight --tag blue 2"):
-        refused = new.noria(*line.split(), COLUMNS="400")
-        assert refused.status == 1 and f"{old.name} runs Noria 0.7.0" in refused.err, refused
 
 
 # -- A team's rights -------------------------------------------------------------------------------

@@ -65,7 +65,7 @@ def test_a_maintenance_survives_the_upgrade_and_a_mixed_pair_is_patched(pair, re
     assert by_netconf(new, TAKE_BACK) is None and new.answerer() == new.name
 
 
-def test_a_released_agent_gets_the_instances_of_a_fail_over_one_by_one(pair):
+def test_a_released_agent_takes_a_fail_over_of_several_instances(pair):
     old, other = pair
     old.commit(*instance("web", 51, ADDRESS), *instance("mail", 52, SECOND))
     wait_for(lambda: old.holds() and not other.holds(), "the preferred master", pause=0.2)

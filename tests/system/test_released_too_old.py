@@ -2,6 +2,7 @@
 
 import pytest
 
+from group_sync import in_sync
 from kit.networks import Network
 from kit.nodes import ADDRESS
 from kit.pairs import instance
@@ -46,6 +47,13 @@ def test_a_member_that_is_too_old_is_neither_well_nor_ready_until_its_upgrade(pa
     for words in (["maintenance"], ["invite"]):
         assert new.noria("group", *words).status != 0, words
     assert new.answerer() == new.name
+    in_sync(*pair)
+    for setting in ("real-server 127.0.0.2:80 tag blue", "health min-servers 1",
+                    "health selects-role true"):  # The older member does not know these.
+        new.do("set", "virtual-server", "web", *setting.split())
+        refused = new.noria("commit")
+        assert refused.status == 1 and old.name in refused.err, refused
+        new.do("discard")
 
     install(old, LAST, OWN_SYSTEM)
     old.restart()

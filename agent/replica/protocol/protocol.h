@@ -84,7 +84,7 @@ struct protocol_job {
     bool only_check;
     /**
      * For a dry run: the changes that give the other side's configuration, and those that give the
-     * common base. NULL if the member that merges runs release 0.7.0.
+     * common base. NULL in any other job.
      */
     const char *to_other, *to_common;
 };

@@ -15,9 +15,7 @@ void sync_tap_open(struct sync_tap *tap, const struct ipvs_daemon *daemon, unsig
                    struct sync_records *records)
 {
     AUTO_FREE char *name = xformat("sync-ports-%u-%u", interface, daemon->port);
-    /* The count begins at 1, since 0.7.0 ignores a note with 0. */
-    *tap = (struct sync_tap){
-        .fd = kept_socket_take(name), .daemon = *daemon, .records = records, .sent = 1};
+    *tap = (struct sync_tap){.fd = kept_socket_take(name), .daemon = *daemon, .records = records};
     if (tap->fd >= 0) /* It has queued all that the daemon has sent since the last agent's end. */
         return;
     sync_records_note_gap(records);

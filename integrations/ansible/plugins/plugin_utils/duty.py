@@ -64,7 +64,7 @@ def end_orders(session: Session, force: bool, seconds: int) -> bool:
     instances, directors = find_orders(session)
     requests = [resume([name], force) for name in instances]
     if len(instances) > 1:
-        with suppress(Refusal):  # then those return that can, as with an agent of version 0.7.0
+        with suppress(Refusal):  # then those return that can
             session.call(resume(instances, force))
             requests = []
     requests += [noria("announce", "resume-director", leaves({"director": name, "force": force}))

@@ -134,10 +134,6 @@ def wait_until_drained(members: list[Session], target: Target, seconds: int,
 
 def wait_until_healthy(members: list[Session], target: Target, reals: Reals, seconds: int) -> None:
     """A result from before the call does not count: the server may have been stopped since."""
-    for member in members:
-        if not descend(schema.load(member),
-                       "virtual-servers/virtual-server/real-server/health/status/unconfirmed-for"):
-            raise Failure(f"'wait_for_health' needs Noria 0.8.0 on {member.name}.")
     began = time.monotonic()
     for _ in ticks(seconds):
         waited = (time.monotonic() - began) * 1000
