@@ -31,8 +31,9 @@ from kit.hosts import socket_in  # noqa: E402
 from kit.nodes import Member  # noqa: E402
 from netconf import servers  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 
-CONNECTIONS, ROUNDS = 400, 15
+CONNECTIONS, ROUNDS = scaled((400, 15), (100, 1))
 MOST_SECONDS, MOST_RATIO = 0.020, 3
 CHECKED, BY_HAND = "203.0.113.90", "203.0.113.91"
 DEAD = "192.0.2.104"
@@ -165,7 +166,7 @@ def main() -> None:
     print(f"the same from the failure of the check: {spread(ways.from_check[1:])}")
     print(f"the same from 'ip route del': {spread(took['hand'])}")
     conclude("a lost quorum over 'ip route del'", Ratio(took["quorum"], took["hand"]), MOST_RATIO)
-    if lost or statistics.median(took["quorum"]) > MOST_SECONDS:
+    if lost or not meets(statistics.median(took["quorum"]) <= MOST_SECONDS):
         sys.exit("connections were lost" if lost else "the withdrawal takes too long")
 
 

@@ -18,8 +18,9 @@ from kit.networks import Network  # noqa: E402
 from netconf import server, servers  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 from playbooks import calm_settings, fleet_player, host, play_of  # noqa: E402
+from scale import scaled  # noqa: E402
 
-SIZE = int(os.environ.get("SIZE", "50"))
+SIZE = int(os.environ.get("SIZE", scaled(50, 2)))
 HOSTS = {f"web{number}": {"ip": f"10.0.{number // 250}.{number % 250 + 1}"}
          for number in range(SIZE)}
 

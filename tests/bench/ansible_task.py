@@ -17,9 +17,10 @@ from commit_scale import LARGE, SMALL  # noqa: E402
 from daemon import PERMIT_ADMIN, Daemon, make_user  # noqa: E402
 from pairs import Ratio, conclude, show, spread  # noqa: E402
 from playbooks import fleet_player, host, play_of  # noqa: E402
+from scale import scaled  # noqa: E402
 from varied import HEAVIEST, configuration, endpoint, virtual  # noqa: E402
 
-ROUNDS = 7
+ROUNDS = scaled(7, 1)
 
 
 def tasks(weight):

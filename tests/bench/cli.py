@@ -28,8 +28,9 @@ from cli import NORIA, environment, noria  # noqa: E402
 from daemon import Daemon  # noqa: E402
 from netconf import server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
+from scale import scaled  # noqa: E402
 
-SERVERS, ROUNDS = 10000, 30
+SERVERS, ROUNDS = scaled((10000, 30), (100, 1))
 CHANGED = varied.virtual(7)
 # Without --show-secrets, the time would be that of loading the schema.
 SMALL = ["--show-secrets", "show", '<agent xmlns="urn:noria:yang:noria-agent"><version/></agent>']

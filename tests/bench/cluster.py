@@ -27,11 +27,12 @@ from daemon import Daemon  # noqa: E402
 from kit.notifications import Subscriber  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
+from scale import scaled  # noqa: E402
 from usage import processor_time  # noqa: E402
 
-IDLE = 15  # seconds
-ROUNDS = 5  # a node leaves and joins so often
-RESOURCES, CHANGES = 500, 7  # so many changes in each turn
+IDLE = scaled(15, 1)  # seconds
+ROUNDS = scaled(5, 1)  # a node leaves and joins so often
+RESOURCES, CHANGES = scaled((500, 7), (10, 1))  # so many changes in each turn
 
 # corosync/corotypes.h
 CS_OK, CS_TRACK_CHANGES, CS_DISPATCH_BLOCKING = 1, 2, 3
@@ -158,7 +159,7 @@ def change_times(daemon, node):
             set_(session, f"<option><name>{name}</name><value>{value}</value></option>")
         set_(session, "".join(resource(number, 0) for number in range(RESOURCES)))
         wait_for(lambda: len(status(daemon).get("resource", {})) == RESOURCES, "the resources")
-        time.sleep(5)  # until the cluster is at rest
+        time.sleep(scaled(5, 1))  # until the cluster is at rest
         return in_turn({"commit": by_commit, "cibadmin --patch": by_cibadmin})
 
 
@@ -167,7 +168,7 @@ def main():
         part_processors(cluster)
         daemon = Daemon(folder, prefix=cluster.nodes[0].prefix).start()
         wait_for(lambda: look(daemon, "coordinator"), "the agent to know the cluster")
-        time.sleep(5)  # what the start brought about is over
+        time.sleep(scaled(5, 1))  # what the start brought about is over
         before = processor_time(daemon.process.pid)
         time.sleep(IDLE)
         idle = (processor_time(daemon.process.pid) - before) / IDLE

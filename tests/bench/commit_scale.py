@@ -25,10 +25,11 @@ from daemon import BUILD, PERMIT_ADMIN, USER, YANG_DIRS, Daemon, make_user  # no
 from netconf import BASE, END, SERVERS, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
 from programs import compiled  # noqa: E402
+from scale import scaled  # noqa: E402
 
-SMALL, LARGE = 100, 10000
-WARM_UP, ROUNDS, BLOCK = 20, 400, 20
-CLIENTS, CLIENT_ROUNDS = 100, 10
+SMALL, LARGE = scaled((100, 10000), (20, 100))
+WARM_UP, ROUNDS, BLOCK = scaled((20, 400, 20), (1, 4, 2))
+CLIENTS, CLIENT_ROUNDS = scaled((100, 10), (4, 1))
 MEMORY = "/dev/shm"
 SAMPLING = 10  # seconds between two samplings of metrics
 OPENMETRICS = ('<metrics xmlns="urn:noria:yang:noria-metrics"><openmetrics><enabled>true</enabled>'
@@ -253,7 +254,7 @@ def reads(daemon, size):
     for what, message in (("get-config of one by its key, subtree filter", get_config(one)),
                           ("get-config of one by its key, XPath filter  ", get_config(xpath)),
                           ("get of one by its key, subtree filter       ", get(one))):
-        seconds, _ = median_of(client, client.message(message), 100)
+        seconds, _ = median_of(client, client.message(message), scaled(100, 1))
         print(f"{what}: {size:6} servers: {seconds * 1000:.3f} ms")
     whole = {"get-config of all": client.message(get_config()),
              "get of all": client.message(get(subtree("")))}
@@ -270,7 +271,7 @@ def reads(daemon, size):
 
 def memory(daemon):
     """Resident MiB of an agent at rest, which has sampled its metrics since the last commit."""
-    time.sleep(SAMPLING + 1)
+    time.sleep(scaled(SAMPLING + 1, 0))
     status = pathlib.Path(f"/proc/{daemon.process.pid}/status").read_text()
     return int(status.split("VmRSS:")[1].split()[0]) / 1024
 

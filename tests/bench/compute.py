@@ -20,9 +20,10 @@ from compute import SETTINGS, Pool, action, rows  # noqa: E402
 from daemon import Daemon  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
+from scale import scaled  # noqa: E402
 from usage import processor_time  # noqa: E402
 
-NODES, READINGS, ORDERS, IDLE, REST = 10000, 7, 100, 10, 0.5
+NODES, READINGS, ORDERS, IDLE, REST = scaled(10000, 20), 7, 100, scaled(10, 1), 0.5
 REASONS = itertools.count()
 
 MANY = (f"<node><name>n[1-3]</name><address>10.77.0.[1-3]</address></node>"
@@ -91,7 +92,7 @@ def measure_idle(daemon, session):
     """What watching costs while nothing changes: after the last reading of the changes before."""
     def is_quiet():
         last = session.get("compute-pool/status/last-read")
-        time.sleep(10 * REST)
+        time.sleep(scaled(10, 2) * REST)
         return session.get("compute-pool/status/last-read") == last
     wait_for(is_quiet, "readings to end")
     before = processor_time(daemon.process.pid)

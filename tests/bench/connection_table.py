@@ -23,15 +23,17 @@ from flows import IDLE_PORT, SHORT_PORT, Flows, count_flows  # noqa: E402
 from kit.vrrp_nodes import REAL, add_host, remove_host  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 from usage import memory, processor_time  # noqa: E402
 from vrrp import ADDRESS, Node, instance, run  # noqa: E402
 
-SIZE = int(os.environ.get("SIZE", 300_000))
+SIZE = int(os.environ.get("SIZE", scaled(300_000, 1000)))
 KEEPING = "<keep-connections>eth0</keep-connections>"
 DIRECT = "<forwarding-method>dr</forwarding-method>"
 LIMIT_SECONDS = 30 * max(1, SIZE / 300_000)
-RATE = 1000
-STEADY_SECONDS = 12  # The first short flows expire after ten.
+INTERVAL = scaled(300, 100)  # of VRRP, in centiseconds
+RATE = scaled(1000, 100)
+STEADY_SECONDS = scaled(12, 1)  # The first short flows expire after ten.
 
 
 @contextlib.contextmanager
@@ -57,7 +59,7 @@ def time_standby(master: Node, size: int) -> float:
     """Return the seconds, and print what the sending has meant for the master's agent."""
     slowest = largest = 0.0
     with run_director("standby", master.name, 2) as standby, master.daemon.session() as session:
-        standby.set(instance(more=KEEPING, interval=300))
+        standby.set(instance(more=KEEPING, interval=INTERVAL))
         used = processor_time(master.daemon.process.pid)
         began = looked = time.perf_counter()
         while (known := count_flows(standby.name, IDLE_PORT)) < size:
@@ -87,7 +89,7 @@ def play_round(master: Node, flows: Flows) -> tuple[float, float]:
     with flows.come_and_go(RATE):
         share = measure_share(master)
         short = count_flows(master.name, SHORT_PORT)
-        assert 8 * RATE < short < 12 * RATE, f"the master has {short} short flows"
+        assert short and meets(8 * RATE < short < 12 * RATE), f"the master has {short} short flows"
         return time_standby(master, flows.idle), share
 
 
@@ -97,7 +99,7 @@ def main() -> None:
         for name, size in (("large", SIZE), ("small", SIZE // 10)):
             run("ip", "link", "add", name, "up", "type", "bridge")
             master = stack.enter_context(run_director(name, name, 1))
-            master.set(instance(priority=150, more=KEEPING, interval=300))
+            master.set(instance(priority=150, more=KEEPING, interval=INTERVAL))
             wait_for(master.holds, "the master", pause=0.5)
             add_host(name, f"c{name}", "10.9.0.31")
             flows = stack.enter_context(contextlib.closing(Flows(f"c{name}", name)))

@@ -33,20 +33,21 @@ from kit.hosts import entered  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread  # noqa: E402
 from programs import compiled  # noqa: E402
+from scale import scaled  # noqa: E402
 from sync_table import SYNC_GROUP, count_connections, make_entry, read_lines  # noqa: E402
 from usage import processor_time  # noqa: E402
 from vrrp import Node, run  # noqa: E402
 
 VIRTUAL, STANDBY, REALS = "192.0.2.80", "192.0.2.12", ("192.0.2.21", "192.0.2.22")
-ROUNDS = 41
-LOADS = {"busy": 70_000, "connections": 7_000}  # in a turn
+ROUNDS = scaled(41, 1)
+LOADS = {"busy": scaled(70_000, 7_000), "connections": scaled(7_000, 700)}  # in a turn
 PACKETS = {"busy": 1, "connections": 7}
 SETTLING = 0.13  # seconds after a load; the recorder reads its socket within 0.1 s
 READING = 0.04  # seconds after a mark, in which this machine reads the guest's time
 LINKS = {"own": "eth1", "tunnel": "sync0", "shared": "eth0"}
-ROUTING_ROUNDS, ROUTED = 301, 2_100  # on this machine's kernel; the packets of a turn
+ROUTING_ROUNDS, ROUTED = scaled(301, 1), 2_100  # on this machine's kernel; the packets of a turn
 ALL_PROTOCOLS = "0003"  # in /proc/net/packet
-PER_DATAGRAM, PER_BURST, BURSTS = 34, 8, 150
+PER_DATAGRAM, PER_BURST, BURSTS = 34, 8, scaled(150, 2)
 
 RECIPE = f"""set vrrp instance web interface eth0 vrid 51 virtual-address {VIRTUAL}/24
 set vrrp instance web keep-connections {{link}}

@@ -21,6 +21,7 @@ from deploy_balancers import (BACKUPS, BLUE, GREEN, Balancer, Haproxy, MappedHap
 from deploy_cold import measure_cold  # noqa: E402
 from deploy_tags import measure_tags  # noqa: E402
 from deploy_traffic import SERVICES, Client, Farm, network  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 
 OURS, PEER = "Noria", "HAProxy, map"
 SIDES = {OURS: Noria, PEER: MappedHaproxy, "HAProxy, plain": Haproxy,
@@ -59,7 +60,8 @@ def canary(balancer: Balancer, _farm: Farm, client: Client) -> None:
     client.hold(*BLUE)
     balancer.set_canary(CANARY)
     client.hold("canary")
-    client.check_shares({"canary": CANARY / 100, **dict.fromkeys(BLUE, (100 - CANARY) / 200)}, 600)
+    client.check_shares({"canary": CANARY / 100, **dict.fromkeys(BLUE, (100 - CANARY) / 200)},
+                        scaled(600, 100))
     balancer.set_canary(0)
     client.check_shares(dict.fromkeys(BLUE, 0.5), 100)
 
@@ -118,7 +120,7 @@ def judge_jobs(ours: dict[str, Counts], theirs: dict[str, Counts]) -> list[str]:
     return ([f"{job}: Noria has lost clients" for job, one in ours.items()
              if one["failed"] or one["cut"]]
             + [f"{job}: Noria needs more commands than HAProxy" for job, one in ours.items()
-               if one["commands"] > theirs[job]["commands"]])
+               if not meets(one["commands"] <= theirs[job]["commands"])])
 
 
 def print_ratios(found: dict[str, dict[str, Counts]]) -> None:

@@ -16,10 +16,11 @@ from daemon import Daemon
 from deploy_balancers import BLUE, configure, run_noria
 from deploy_traffic import HOSTS, IN_DIRECTOR, Connection, Farm, ask_once
 from netconf import wait_for
+from scale import meets, scaled
 
-SLOW_START = 60  # seconds
+SLOW_START = scaled(60, 30)  # seconds
 RATE = 50  # short connections a second, in each case
-LONG = 400  # connections that the warm servers hold together
+LONG = scaled(400, 10)  # connections that the warm servers hold together
 COLD, SHARE, MOST = "green1", 1 / 3, 0.2
 CASES = dict(enumerate(itertools.product(("wlc", "wrr"), (0, LONG)), 9001))  # by port
 
@@ -80,11 +81,11 @@ def count_clients(daemon: Daemon) -> list[str]:
         cold = sum(at == port and host == COLD for _, at, host in answers)
         total = sum(at == port and when > resumed for when, at, _ in answers)
         assert all(weights[port]), f"a server is out of service: {weights[port]}"
-        assert total > RATE * SLOW_START / 20, f"the machine has made only {total} connections"
+        assert total and meets(total > RATE * SLOW_START / 20), f"only {total} connections"
         part, case = cold / total / SHARE, f"{scheduler} beside {long} long connections"
         print(f"a cold server with {case}: {cold} of {total} short ones, {part:.2f} of its share; "
               f"{MOST} at most", flush=True)
-        if part > MOST:
+        if not meets(part <= MOST):
             misses.append(f"a cold server gets too many clients with {case}")
     return misses
 

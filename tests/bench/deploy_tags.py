@@ -12,9 +12,10 @@ from daemon import Daemon
 from deploy_balancers import run_noria
 from netconf import Session, real, server, servers, wait_for
 from pairs import Ratio, in_turn, show, spread, timed
+from scale import meets, scaled
 from usage import processor_time
 
-TAGGED, OTHERS, ROUNDS = 1000, 10, 9
+TAGGED, OTHERS, ROUNDS = scaled(1000, 10), 10, 9
 HOST = "10.255.0.1"
 MOST = 1.2  # The goal is 1, and the spread of pairs is often a fifth.
 ORDERS = servers('<virtual-server><real-server><order xmlns="urn:noria:yang:noria-operations">'
@@ -70,6 +71,6 @@ def measure_tags(folder: pathlib.Path) -> list[str]:
     for at, what in enumerate(("the command's time", "the agent's processor time")):
         tag, host = ([pair[at] for pair in found[name]] for name in targets)
         print(f"a drain of {TAGGED} servers, {what}: by tag {spread(tag)}, by host {spread(host)}")
-        if show("  the tag over the host", Ratio(tag, host), MOST).median > MOST:
+        if not meets(show("  the tag over the host", Ratio(tag, host), MOST).median <= MOST):
             misses.append(f"a drain by tag costs more than one by host: {what}")
     return misses

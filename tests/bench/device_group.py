@@ -21,11 +21,12 @@ from group_sync import in_sync, sync_status  # noqa: E402
 from kit.networks import Network  # noqa: E402
 from netconf import server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, show, spread, timed  # noqa: E402
+from scale import scaled  # noqa: E402
 from varied import configuration, in_real  # noqa: E402
 
 # Work that goes on after an answer delays the next commit: within a block, that of the same side.
-TURNS, BLOCK = 20, 10
-ORDERS = 100
+TURNS, BLOCK = scaled((20, 10), (1, 2))
+ORDERS = scaled(100, 1)
 DRAIN = '<drain xmlns="urn:noria:yang:noria-operations"/>'
 
 

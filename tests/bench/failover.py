@@ -37,12 +37,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 from daemon import Daemon  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread  # noqa: E402
+from scale import scaled  # noqa: E402
 from vrrp import Node, instance, run, vrrp  # noqa: E402
 
 PORT = 7000
 INTERVAL = 0.001  # seconds between requests
 AFTER = 0.2  # seconds that requests go on after the first reply of the other
-INSTANCES = 200
+INSTANCES = scaled(200, 3)
 PAUSE = 0.8  # seconds between changes: the agent asks for an account half a second after one
 CHANGE_LIMIT = 60  # seconds that a change may take
 LOSSES = ("death", "link")
@@ -74,6 +75,8 @@ def keepalived_instance(name, priority, interval, vrid, addresses):
 
 class Bare:
     """keepalived alone, as a node's daemon."""
+
+    keepalived, kill_keepalived = Daemon.keepalived, Daemon.kill_keepalived
 
     def __init__(self, folder, node):
         self.folder, self.node = pathlib.Path(folder), node

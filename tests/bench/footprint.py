@@ -26,12 +26,13 @@ from kit.networks import Network  # noqa: E402
 from kit.nodes import Member  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude  # noqa: E402
+from scale import scaled  # noqa: E402
 from snmp_walk import snmpd  # noqa: E402
 from usage import family, memory, processor_time, wake_ups  # noqa: E402
 from verdict import wait_until_well  # noqa: E402
 from vrrp import instance, vrrp  # noqa: E402
 
-SETTLING, WATCHED = 15, 20  # seconds
+SETTLING, WATCHED = scaled((15, 20), (0, 1))  # seconds
 WAKE_UPS_MOST = 130
 RING = ("noria-group", "corosync")
 VIRTUAL = "192.0.2.100"

@@ -20,6 +20,7 @@ from figures import first_reply, load  # noqa: E402
 from namespaces import agent, kernel_in, table_in  # noqa: E402
 from netconf import real, server, servers  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, spread, timed  # noqa: E402
+from scale import scaled  # noqa: E402
 
 WEIGHTS = itertools.count(2)
 
@@ -42,8 +43,9 @@ def load_varied(session, size):
 
 
 def main(name):
-    measure, fill, sizes, rounds = {"weight": (weight, load, (100, 1000, 10000), 30),
-                                    "start": (start, load_varied, (1, 1000), PAIRS)}[name]
+    measure, fill, sizes, rounds = {
+        "weight": (weight, load, scaled((100, 1000, 10000), (10, 100)), 30),
+        "start": (start, load_varied, (1, scaled(1000, 100)), PAIRS)}[name]
     with contextlib.ExitStack() as stack:
         agents = {size: stack.enter_context(agent(size, fill=fill)) for size in sizes}
         took = in_turn({size: functools.partial(measure, *one) for size, one in agents.items()},

@@ -20,8 +20,9 @@ sys.path[:0] = [str(TESTS / "system"), str(TESTS / "soak")]
 from netconf import AGENT, Session  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
 from place import Place  # noqa: E402
+from scale import scaled  # noqa: E402
 
-HALF_OPEN, SLOW, ROUNDS = 1000, 100, 300
+HALF_OPEN, SLOW, ROUNDS = scaled((1000, 100, 300), (40, 3, 10))
 SMALL = f'<get><filter type="subtree"><agent xmlns="{AGENT}"><version/></agent></filter></get>'
 MUCH = "<get-config><source><running/></source></get-config>"
 REST = 0.002

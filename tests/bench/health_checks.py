@@ -31,11 +31,12 @@ from health_failures import bench_detection, bench_mass, in_table  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
 from programs import compiled  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 from usage import mappings, memory, processor_time  # noqa: E402
 
 TCP_PORT, HTTP_PORT = 7000, 8000
 PER_SERVICE = 100
-WARM, MEASURED = 2, 6  # seconds; whole intervals, since checks may run in bursts
+WARM, MEASURED = scaled((2, 6), (0.5, 2))  # seconds; whole intervals, since checks may run in bursts
 BARE_MOST = 1 / 3  # of a core, for the connections alone: the web server needs as much again
 PRELOAD = pathlib.Path("/etc/ld.so.preload")  # of a guest, which has a copy of its own
 
@@ -228,7 +229,8 @@ def with_connector(tcp, http):
             process.terminate()
 
 
-SIZES = ((2000, 400), (1000, 200), (500, 100))
+SIZES = scaled(((2000, 400), (1000, 200), (500, 100)), ((20, 4),))
+ALONE = scaled((10000, 2000), (100, 20))
 
 
 def bench_failures():
@@ -243,7 +245,7 @@ def bench_failures():
 def most_checks():
     """As many checks, by TCP and by HTTP, as keepalived can make in time on this machine."""
     for tcp, http in SIZES:
-        if (rate := with_keepalived(measure, tcp, http).rate) > 0.97 * (tcp + http):
+        if meets((rate := with_keepalived(measure, tcp, http).rate) > 0.97 * (tcp + http)):
             return tcp, http
     raise AssertionError(f"keepalived makes {rate:.0f} checks a second on this machine, not "
                          f"{tcp + http}: there is nothing to compare with")
@@ -267,14 +269,15 @@ def bench_cost():
     show("health: memory over keepalived's", Ratio(*sizes))
     print(f"health: a check of noriad: {spread(ours.cpu, 'us')}; of keepalived: "
           f"{spread(theirs.cpu, 'us')}")
-    assert statistics.median(ours.rate) > 0.97 * sum(checks), "every check is run each second"
+    assert meets(statistics.median(ours.rate) > 0.97 * sum(checks)), "every check is run each second"
     conclude("health: processor time over keepalived's", Ratio(ours.cpu, theirs.cpu), 0.6)
 
 
-def bench_alone(tcp=10000, http=2000):
+def bench_alone():
     """On this machine: the agent has one core, the web server the others."""
+    tcp, http = ALONE
     with web_server(), tempfile.TemporaryDirectory() as folder:
-        while with_connector(tcp, http).cpu * (tcp + http) > BARE_MOST:
+        while not meets(with_connector(tcp, http).cpu * (tcp + http) <= BARE_MOST):
             tcp, http = tcp // 2, http // 2
             print(f"health: this kernel is too slow for so many; now {tcp + http} checks a second")
         daemon = Daemon(folder, null="all", prefix=["taskset", "-c", "0"]).start()
@@ -284,7 +287,7 @@ def bench_alone(tcp=10000, http=2000):
             weigh("alone", daemon.process.pid)
             late = print_lateness(session)
         daemon.stop()
-    assert late <= 50, "and on time"
+    assert meets(late <= 50), "and on time"
     print(f"ratio {late / 50:.3f}")
 
 

@@ -18,10 +18,11 @@ import time
 
 from health import HEALTH, check, health
 from netconf import real, server, servers, wait_for
+from scale import scaled
 
 INTERVAL, TIMEOUT = 0.4, 0.3  # seconds
-ROUNDS = 10
-SERVICES, PER_SERVICE = 100, 100
+ROUNDS = scaled(10, 1)
+SERVICES, PER_SERVICE = scaled((100, 100), (10, 5))
 PORT = 9000
 
 GREETER = """
@@ -121,7 +122,7 @@ class Asker:
         question = ('<get><filter type="subtree">'
                     f'{servers(server(self.name, health("")))}</filter></get>')
         with self.daemon.session() as session:
-            while self.asking.is_set():
+            while self.asking.is_set() or not self.taken:
                 begin = time.monotonic()
                 session.rpc(question)
                 self.taken.append(time.monotonic() - begin)
@@ -157,7 +158,7 @@ def bench_mass(daemon):
         wait_for(lambda: daemon.log().count(" is up: check port") >= count, "all to be told", 300)
         quiet = Asker(daemon, "m7")
         with quiet:
-            time.sleep(3)
+            time.sleep(scaled(3, 0))
         with Asker(daemon, "m7") as asker:
             # Who has failed before, on a busy machine, has to be back: else there is no such pass.
             wait_for(lambda: in_table() == count, "all in the kernel again", 60)

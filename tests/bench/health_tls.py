@@ -24,6 +24,7 @@ from health_checks import Figures, address, measure, run_keepalived, web_server 
 from netconf import Session, real, wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread  # noqa: E402
 from real_servers import make_certificates, renew_certificate, run  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 
 AUTHORITIES = pathlib.Path("/etc/ssl/certs/ca-certificates.crt")
 OPENSSL_CONFIG = "/usr/lib/ssl/openssl.cnf"
@@ -63,7 +64,7 @@ def measure_agent(bundle: pathlib.Path, count: int) -> Figures:
             late = count_misses(session) - early
         daemon.stop()
     print(f"health: {late} late results; {early} before each server had passed", flush=True)
-    assert not late and figures.rate > 0.9 * count / INTERVAL, "each check is on time"
+    assert meets(not late and figures.rate > 0.9 * count / INTERVAL), "each check is on time"
     return figures
 
 
@@ -84,7 +85,7 @@ def compare_costs(bundle: pathlib.Path, count: int) -> None:
     conclude("health: processor time over keepalived's", Ratio(ours, theirs), 1.5)
 
 
-def main(place: str, count: int = 500) -> None:
+def main(place: str, count: int = scaled(500, 10)) -> None:
     """Run the benchmark."""
     with tempfile.TemporaryDirectory() as folder:
         tls = make_certificates(pathlib.Path(folder) / "tls")

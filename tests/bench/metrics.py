@@ -27,15 +27,16 @@ from ipvs import LARGE, MIDDLE, REALS, SMALL, reals  # noqa: E402
 from namespaces import agent  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, spread  # noqa: E402
+from scale import scaled  # noqa: E402
 from snmp_walk import keepalived, wait_until_served, walk  # noqa: E402
 from usage import processor_time  # noqa: E402
 
 METRICS = "urn:noria:yang:noria-metrics"
 PORT = 9830
-HALF = 5000  # x 4: about 200,000 series
+HALF = scaled(5000, 50)  # x 4: about 200,000 series
 PART = 3000  # variables of keepalived's walk, which takes minutes and is as slow from end to end
 PIECE = 1 << 16  # octets that the client takes at once
-COMMITS, WATCHED = 15, 20
+COMMITS, WATCHED = 15, scaled(20, 1)
 
 
 def serve(session):

@@ -22,10 +22,11 @@ from health import Listener, check, health  # noqa: E402
 from metrics import METRICS  # noqa: E402
 from netconf import server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 from usage import processor_time  # noqa: E402
 
 HISTORY = "urn:noria:yang:noria-metrics-history"
-SERVERS, SERIES, WATCHED, MOST = 5000, 3, 30, 0.25
+SERVERS, SERIES, WATCHED, MOST = scaled(5000, 20), 3, scaled(30, 2), 0.25
 TICKS = os.sysconf("SC_CLK_TCK")
 SELDOM = "<delay-loop>3600</delay-loop>"
 
@@ -90,7 +91,7 @@ def main():
     kept = [seconds + writing / PAIRS for seconds in kept]
     sampled = tell(f"{SERVERS * SERIES} series sampled each second", sum(alone))
     keeping = tell("the same, and kept", sum(kept)) - sampled
-    assert keeping < MOST, f"keeping takes {100 * keeping:.0f} % of a core"
+    assert meets(keeping < MOST), f"keeping takes {100 * keeping:.0f} % of a core"
     conclude("metrics-history: sampled and kept, of one core",
              Ratio(kept, [WATCHED / PAIRS] * PAIRS))
 

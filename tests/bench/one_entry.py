@@ -17,8 +17,9 @@ from daemon import Daemon  # noqa: E402
 from long_lists import SHAPES, cost, set_weight  # noqa: E402
 from netconf import servers  # noqa: E402
 from pairs import Ratio, conclude, in_turn, show, spread  # noqa: E402
+from scale import scaled  # noqa: E402
 
-LENGTHS = {"real servers": 5000, "allowed clients": 20000}
+LENGTHS = {"real servers": scaled(5000, 50), "allowed clients": scaled(20000, 200)}
 ROUNDS, MOST_MS, MOST_GROWTH = 15, 100, 15
 
 

@@ -24,10 +24,11 @@ from director import director, directors  # noqa: E402
 from kit.hosts import entered  # noqa: E402
 from netconf import Session, server, servers  # noqa: E402
 from nftables import UDP, V4, Network, nft, open_socket, settings, virtual  # noqa: E402
+from scale import scaled  # noqa: E402
 
-SMALL, LARGE = 100, 10000
+SMALL, LARGE = scaled((100, 10000), (20, 40))
 RATES = range(100, 120)  # that the virtual servers share
-ROUNDS, BURSTS, BURST = 60, 5, 1024
+ROUNDS, BURSTS, BURST = scaled((60, 5, 1024), (1, 1, 64))
 QUIET = directors(director("main",
                            content="<reconciliation><interval>0</interval></reconciliation>"))
 

@@ -13,9 +13,10 @@ from netconf import wait_for
 from pair_operations import MOVE
 from pair_rig import LIMIT, Director
 from pair_shapes import host
+from scale import scaled
 from usage import processor_time
 
-ROUNDS = 3
+ROUNDS = scaled(3, 1)
 
 
 def start(node: Director, priority: int, size: int) -> subprocess.Popen[bytes]:

@@ -11,12 +11,14 @@ from contextlib import AbstractContextManager
 from netconf import real, server, servers
 from pair_rig import FAILURES, PORT, Director, Pair
 from pair_shapes import BOUND, FIRST, SMALL_PAIR, VIP, Shape, get
+from scale import scaled
 from verdict import Verdict
 
 Measure = Callable[[float], AbstractContextManager[None]]
 Operation = Callable[[Pair, Shape, Measure], None]
 
-READ, CHANGE, MOVE = 0.05, 0.3, 1.2  # seconds of quiet after which such work counts as over
+# The seconds of quiet after which such work counts as over.
+READ, CHANGE, MOVE = scaled((0.05, 0.3, 1.2), (0.02, 0.02, 0.02))
 NAMED = 5  # a subtree filter names every fifth entry
 # Each reads the kernel's whole table by the clock, and would count for any operation that it meets.
 RARE_READINGS = ["set metrics sampling interval 3600",

@@ -24,6 +24,7 @@ from kit.networks import Network
 from kit.nodes import Member
 from netconf import wait_for
 from programs import compiled
+from scale import scaled
 
 LIMIT = int(os.environ.get("LIMIT", 60))  # seconds for a command, a reply or a wait
 # There a command's start and the idle corosync take so long that they would hide any growth.
@@ -35,8 +36,8 @@ PULSE, PULSE_SECONDS = "10.255.0.1", 0.5  # the one real server that is checked 
 VIRTUAL = "172.16.0.0/12"  # all virtual addresses
 SNMP = (f'<snmp-agent xmlns="{AGENT}"><listen><name>own</name><address>127.0.0.1</address>'
         "<port>161</port></listen><community><name>public</name></community></snmp-agent>")
-RESTING, STEP = 10, 0.05  # seconds; the metrics are sampled once in the former
-QUIET, SETTLING = 0.1, 5  # a part of a core; the seconds that are waited for it
+RESTING, STEP = scaled(10, 1), 0.05  # seconds; the metrics are sampled once in the former
+QUIET, SETTLING = 0.1, scaled(5, 0.2)  # a part of a core; the seconds that are waited for it
 
 
 class Cost(NamedTuple):

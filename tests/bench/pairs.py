@@ -13,7 +13,9 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import TypeVar
 
-PAIRS = 5  # the fewest that make a ratio
+from scale import scaled
+
+PAIRS = scaled(5, 1)  # the fewest that make a ratio
 MANY = 20  # of more values, the extremes say nothing
 SCALES = {"s": 1, "ms": 1e3, "us": 1e6}
 
@@ -33,9 +35,10 @@ def in_turn(measures: Mapping[Name, Callable[[], Value]], rounds: int = PAIRS,
     """
     Call each function once in each round, and return the results by name. The order is reversed
     from round to round. The results of warm_up more rounds at the beginning are dropped.
+    A tiny run has one round after those.
     """
     found: dict[Name, list[Value]] = {name: [] for name in measures}
-    for number in range(warm_up + rounds):
+    for number in range(warm_up + scaled(rounds, 1)):
         for name in list(measures)[::-1 if number % 2 else 1]:
             found[name].append(measures[name]())
     return {name: values[warm_up:] for name, values in found.items()}

@@ -21,8 +21,9 @@ import varied  # noqa: E402
 from daemon import Daemon  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, spread  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 
-SIZE = 100000
+SIZE = scaled(100000, 200)
 PEAK_MOST, ANSWER_MOST = 1.5, 1.0
 STARTS = ("from a file", "from its journal")
 TABLES = {"virtualServerTable": ".1.3.6.1.4.1.9586.100.5.3.3.1.7.{}",
@@ -100,8 +101,9 @@ def main():
         print(f"size: {SIZE} virtual servers: start {what}: {spread(took[what], 's')}; "
               f"{max(peaks):.0f} MiB at the peak, {max(stays):.0f} MiB stay; "
               f"first answer by SNMP {spread(answers)}", flush=True)
-        assert all(peak <= PEAK_MOST * stay for peak, stay in zip(peaks, stays)), "the peak is high"
-        assert max(answers) <= ANSWER_MOST, f"a first answer took {max(answers):.2f} s"
+        assert all(meets(peak <= PEAK_MOST * stay) for peak, stay in zip(peaks, stays)), \
+            "the peak is high"
+        assert meets(max(answers) <= ANSWER_MOST), f"a first answer took {max(answers):.2f} s"
     conclude("size: a start from a file over one from the journal", Ratio(*took.values()), 2)
 
 

@@ -30,6 +30,7 @@ from namespaces import agent, kernel_in, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread  # noqa: E402
 from programs import compiled  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 
 TABLE = ".1.3.6.1.4.1.9586.100.5.3.3"
 COMMITS, BLOCKS, MASTER_PAIRS = 10, 9, 11
@@ -41,7 +42,7 @@ ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
 
 def walk(inside, port, limit):
     """Seconds per variable of one walk, of so many variables and a few; and how many they were."""
-    count = 0
+    count, limit = 0, scaled(limit, 1500)
     start = time.perf_counter()
     with subprocess.Popen([*inside, "snmpbulkwalk", "-v", "2c", "-c", "public", "-t", "30", "-Onq",
                            f"127.0.0.1:{port}", TABLE], stdout=subprocess.PIPE) as process:
@@ -182,7 +183,7 @@ def walking(inside, port):
             wait_for(walks, "the walk")
             before = requests(inside, port)
             yield
-            assert requests(inside, port) > before + 10, "somebody walks meanwhile"
+            assert meets(requests(inside, port) > before + 10), "somebody walks meanwhile"
         finally:
             os.killpg(process.pid, signal.SIGKILL)
 

@@ -19,13 +19,14 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from netconf import wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
+from scale import scaled  # noqa: E402
 from shared_storage import StorageNode, file_system, group, logical, storage  # noqa: E402
 from volume import run  # noqa: E402
 
-ROUNDS = 15
+ROUNDS = scaled(15, 1)
 EXTENT = 4  # mebibytes
 FIRST = 5  # extents
-MANY = 200
+MANY = scaled(200, 3)
 LOCK = pathlib.Path("/run/lock/lvm/V_many")
 
 

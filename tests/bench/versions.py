@@ -28,29 +28,29 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 import varied  # noqa: E402
 from browser import Browser  # noqa: E402
 from commit_scale import check_size, local, memory  # noqa: E402
-from daemon import SOURCE, YANG_DIRS, Daemon, free_port  # noqa: E402
-from health_checks import agent_configuration, measure, web_server  # noqa: E402
+from daemon import BUILD, SOURCE, YANG_DIRS, Daemon, free_port  # noqa: E402
+from health_checks import ALONE, agent_configuration, measure, web_server  # noqa: E402
 from ipvs import LARGE, SMALL, Writes, edit, seconds_until  # noqa: E402
 from kit.commands import commit  # noqa: E402
 from namespaces import agent  # noqa: E402
 from netconf import wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, in_turn, show, spread  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 from snmp_walk import wait_until_served, walk  # noqa: E402
 from status_page import TOKEN  # noqa: E402
 from usage import processor_time  # noqa: E402
 
-ROUNDS, EDITS = 15, 10
-CHECKS = 2000, 400  # so many by TCP and by HTTP each second
-CHECKS_ALONE = 10000, 2000
-IDLE = 60  # seconds; each periodic job of the agent runs at least once in them
+ROUNDS, EDITS = 15, scaled(10, 1)
+CHECKS = scaled((2000, 400), (20, 4))  # so many by TCP and by HTTP each second
+IDLE = scaled(60, 1)  # seconds; each periodic job of the agent runs at least once in them
 MOST = 1.1
 
 
 class Earlier(Daemon):
-    """The agent of the earlier version, with its own models."""
+    """The agent of the earlier version, with its own models. A tiny run has no such version."""
 
-    source = pathlib.Path(sys.argv[1]).resolve()
-    build = source / "build" / "release"
+    source = scaled(pathlib.Path(sys.argv[1]).resolve(), SOURCE)
+    build = scaled(source / "build" / "release", BUILD)
     yang_dirs = YANG_DIRS.replace(str(SOURCE), str(source))
 
 
@@ -98,7 +98,7 @@ def bench_checks(checks):
                 session.set(agent_configuration(*checks, 1))
             figures = measure(name, daemon.process.pid)
             daemon.stop()
-        assert figures.rate > 0.97 * sum(checks), "every check is run each second"
+        assert meets(figures.rate > 0.97 * sum(checks)), "every check is run each second"
         return figures.cpu
 
     with web_server():
@@ -199,7 +199,7 @@ def main(parts):
     if "checks" in parts:
         ratios.append(bench_checks(CHECKS))
     if "alone" in parts:
-        ratios.append(bench_checks(CHECKS_ALONE))
+        ratios.append(bench_checks(ALONE))
     print(f"ratio {max(ratios):.2f}")
 
 

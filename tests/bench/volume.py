@@ -21,12 +21,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from netconf import wait_for  # noqa: E402
 from pairs import Ratio, conclude, in_turn, spread, timed  # noqa: E402
+from scale import scaled  # noqa: E402
 from volume import VolumeNode, confirmed, resource, run, volumes  # noqa: E402
 
 SIZE = 32  # mebibytes
 BLOCK = 65536
 WRITES = 2000
-CHANGES = 100
+CHANGES = scaled(100, 2)
 NOTIFICATION = "urn:ietf:params:xml:ns:netconf:notification:1.0"
 SHARE = pathlib.Path(os.environ["LAB_SHARE"])
 
