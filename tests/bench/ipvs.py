@@ -33,13 +33,15 @@ from namespaces import entered, namespace, table_in  # noqa: E402
 from netconf import real, server, servers, wait_for  # noqa: E402
 from pairs import PAIRS, Ratio, conclude, in_turn, show, spread, timed  # noqa: E402
 from programs import compiled  # noqa: E402
+from scale import scaled  # noqa: E402
 from usage import processor_time  # noqa: E402
+from varied_servers import answering  # noqa: E402
 
 SO_TIMESTAMPNS = 35  # socket(7) has it, Python has no name for it
 SO_ATTACH_FILTER = 26
 REALS = 4
-SMALL, LARGE = 1000, 10000
-ROUNDS, EDITS = 15, 10  # edits are that many in each round, and one reload
+SMALL, LARGE = scaled((1000, 10000), (50, 100))
+ROUNDS, EDITS = scaled((15, 10), (1, 1))  # edits are that many in each round, and one reload
 MIDDLE = SMALL // 2  # the virtual server whose weight is changed, neither first nor last
 WEB = ("198.51.100.80", 80)
 
@@ -71,6 +73,13 @@ def agent():
     new_module()
 
 
+def check_loaded(session):
+    """A real server is out of the kernel while its first check is slow, so those end first."""
+    wait_for(lambda: session.get("health-engine/running") == ["0"], "the first checks")
+    assert session.get("health-engine/failures") == ["0"], "a check has got no answer"
+    varied.check_kernel(LARGE)
+
+
 def bench_load():
     text = "\n".join([*varied.table(LARGE), ""]).encode()
     heavy = varied.HEAVIEST + 1
@@ -82,7 +91,7 @@ def bench_load():
         with agent() as daemon, daemon.session(timeout=600) as session:
             before = processor_time(daemon.process.pid)
             took = [timed(session.set, config), processor_time(daemon.process.pid) - before]
-            varied.check_kernel(LARGE)
+            check_loaded(session)
             for weight, merge in ((heavy, whole), (heavy + 1, leaves)):
                 took.append(timed(session.set, merge))
                 varied.check_kernel(LARGE, weight)
@@ -94,8 +103,9 @@ def bench_load():
         new_module()
         return seconds
 
-    by_noriad()  # the guest's first use of its memory takes the host a second
-    ours, theirs = in_turn({"noriad": by_noriad, "ipvsadm-restore": restore}).values()
+    with answering(varied.real_ports(LARGE)):
+        by_noriad()  # the guest's first use of its memory takes the host a second
+        ours, theirs = in_turn({"noriad": by_noriad, "ipvsadm-restore": restore}).values()
     loads, processor, *merges = zip(*ours)
     count = varied.real_count(LARGE)
     print(f"ipvs-load: {LARGE} virtual servers with {count} real servers")
@@ -311,9 +321,9 @@ def keep_requests_only(tap):
 def bench_restart():
     with agent() as daemon:
         program = compiled("dump", "libnl-genl-3.0")
-        with daemon.session(timeout=600) as session:
+        with daemon.session(timeout=600) as session, answering(varied.real_ports(LARGE)):
             session.set(varied.configuration(LARGE))
-            varied.check_kernel(LARGE)
+            check_loaded(session)
             session.set(servers(server("web", real("127.0.0.1", 8080), *WEB)))
         took, dumps = [], []
         for _ in range(2 * PAIRS):

@@ -21,7 +21,8 @@ SCHEDULERS = ("rr", "wrr", "lc", "wlc", "sed")
 METHODS = {"nat": "-m", "dr": "-g", "tun": "-i"}  # with the flags of ipvsadm
 PORTS = (25, 80, 443, 993, 3306, 8080)
 HEAVIEST = 100  # a benchmark that changes a weight takes a higher one
-# Nothing answers the checks. With these times, no real server is down before a day is over.
+# With these times, no real server is down before a day is over. But after a commit, the kernel has
+# them all only if their first checks are answered: see varied_servers.py.
 SELDOM = "<delay-loop>86400</delay-loop><delay-before-retry>86400</delay-before-retry>"
 
 
@@ -102,6 +103,10 @@ def passing(count: int) -> str:
 def real_count(count: int) -> int:
     """How many real servers they have."""
     return sum(len(virtual(number).reals) for number in range(count))
+
+
+def real_ports(count: int) -> set[int]:
+    return {virtual(number).reals[0].port for number in range(count)}
 
 
 def in_real(number: int, content: str, at: int = -1) -> str:
