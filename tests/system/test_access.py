@@ -10,6 +10,7 @@ from ncclient.operations import RPCError
 from daemon import AGENT, NACM, PERMIT_ADMIN, nacm
 from kit.access import GROUPS, HASH, RULES, USERS
 from netconf import BASE, NULL, RpcError, item, items
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 
 @pytest.fixture(name="daemon")
@@ -133,6 +134,7 @@ def test_an_operator_changes_what_is_his(daemon, login):
 
 
 @pytest.mark.parametrize("target", ["running", "candidate"])
+@own_daemon
 def test_an_operator_changes_nothing_else(daemon, login, target):
     operator = login("operator")
     before = counters(daemon)
@@ -211,6 +213,7 @@ def test_a_copy_leaves_out_what_cannot_be_read(daemon, login):
         assert root.data("running") == root.data("candidate")
 
 
+@own_daemon
 def test_operations_are_denied(daemon, login):
     operator, reader = login("operator"), login("reader")
     before = counters(daemon)
@@ -240,6 +243,7 @@ def test_close_session_is_for_everyone(daemon, login):
     assert stranger.close_session().ok
 
 
+@own_daemon
 def test_notifications_are_kept_from_those_who_may_not_read_them(daemon, login):
     with daemon.session() as root:
         root.set(nacm(GROUPS, """
@@ -262,6 +266,7 @@ def test_notifications_are_kept_from_those_who_may_not_read_them(daemon, login):
     assert counters(daemon) == [*before[:2], before[2] + 1]
 
 
+@own_daemon
 def test_white_space_before_a_path_is_none_of_it(daemon, login):
     with daemon.session() as root:
         root.set(nacm(GROUPS, """
@@ -349,6 +354,7 @@ def test_a_rule_that_is_no_rule_is_refused(daemon, content):
             root.set(RULE.format(NACM, content))
 
 
+@own_daemon
 def test_rules_and_their_order_survive_a_restart(daemon, login):
     with daemon.session() as root:
         root.set(f'<nacm xmlns="{NACM}"><rule-list xmlns:yang="urn:ietf:params:xml:ns:yang:1" '

@@ -15,6 +15,7 @@ from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from kit.nodes import wait_until_whole
 from netconf import AGENT, BASE, real, server, servers, wait_for
 from playbooks import PLAYBOOKS
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 sys.path.append(str(PLAYBOOKS))
 
@@ -224,6 +225,7 @@ def test_a_new_order_is_a_change(node):
     assert node.running().index("<name>b<") < node.running().index("<name>a<")
 
 
+@own_daemon
 def test_a_confirmed_commit_holds_only_while_the_status_is_well(node):
     with socket.create_server(("127.0.0.1", 0)) as listener:
         checked = """virtual-server: [{name: web, address: "192.0.2.80:80", floating-address: true,
@@ -321,6 +323,7 @@ def test_words_before_the_hello_are_shown():
         sessions.Session(lambda: ours, "lb1")
 
 
+@own_daemon
 def test_an_order_says_what_it_cannot_do_and_whose_drain_holds(node):
     def give(order, **options):
         with node.session() as session:

@@ -10,6 +10,7 @@ from director import director, directors, run
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.ipvs import failing
 from netconf import RpcError, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -97,6 +98,7 @@ def test_those_who_share_an_address_agree(session, ipvs, nic):
     assert "bind-address" in refused.value.path and "prefix-length" in refused.value.message
 
 
+@own_daemon
 def test_an_address_of_someone_else_is_left_alone(daemon, session, ipvs, nic):
     run("ip", "address", "add", "192.0.2.1/24", "dev", "vip0")
     session.set(servers(vip("a", "192.0.2.1") + vip("b", "192.0.2.2")))
@@ -123,6 +125,7 @@ def test_others_of_a_subnet_stay_when_its_first_address_goes(session, ipvs, nic,
     assert setting.read_text().strip() == promoted
 
 
+@own_daemon
 def test_the_agent_knows_its_addresses_after_a_crash(daemon, session, ipvs, nic):
     session.set(servers(vip("a", "192.0.2.1")))
     daemon.kill()
@@ -139,6 +142,7 @@ NO_COMPARISON = directors(director("main", content="<reconciliation><interval>0<
                                    "</reconciliation>"))
 
 
+@own_daemon
 def test_an_interface_may_come_go_and_come_again(session, ipvs, nic):
     session.set(NO_COMPARISON)
     run("ip", "link", "delete", "vip0")
@@ -164,6 +168,7 @@ def test_an_address_that_someone_takes_away_is_placed_again(session, ipvs, nic):
     wait_for(lambda: list(addresses()) == ["192.0.2.1/32"], "the address to come back")
 
 
+@own_daemon
 def test_an_address_is_placed_again_though_netlink_fails(daemon, session, ipvs, nic):
     session.set(servers(vip("a", "192.0.2.1")))
     with failing(daemon, "sendto", "ENOBUFS", "1+"):
@@ -172,6 +177,7 @@ def test_an_address_is_placed_again_though_netlink_fails(daemon, session, ipvs, 
     wait_for(lambda: list(addresses()) == ["192.0.2.1/32"], "the address")
 
 
+@own_daemon
 def test_addresses_are_watched_after_more_news_than_there_is_room_for(daemon, session, ipvs, nic):
     session.set(servers(vip("a", "192.0.2.1")))
     swarm = [f"10.{i >> 8}.{i & 255}.1/32 dev {nic}\n" for i in range(4000)]
@@ -219,6 +225,7 @@ def test_what_the_kernel_does_not_take_fails_the_commit(session, ipvs, nic):
     assert addresses() == {} and ipvs("-Ln").count("TCP") == 0
 
 
+@own_daemon
 def test_an_interface_in_another_namespace(session, ipvs, netns, nic):
     netns("blue")
     run("ip", "-n", "blue", "link", "add", "vip0", "type", "dummy")

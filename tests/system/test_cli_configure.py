@@ -13,6 +13,7 @@ from daemon import BUILD, SOURCE, YANG_DIRS, nacm
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.ssh import keygen
 from netconf import server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 WEB = ["virtual-server", "web"]
 
@@ -116,6 +117,7 @@ def test_cli_refuses_wrong_words_and_changes_nothing(daemon):
     assert "web" in refused(daemon, "validate") and "web" in refused(daemon, "commit")
 
 
+@own_daemon
 def test_cli_takes_a_commit_back_that_is_not_confirmed(daemon):
     do(daemon, "set virtual-server web address 192.0.2.80 port 80")
     assert "8 seconds" in do(daemon, "commit --confirm 8")  # time for the next line
@@ -135,6 +137,7 @@ def test_cli_takes_a_commit_back_that_is_not_confirmed(daemon):
     assert "port 80" in do(daemon, "config virtual-server web")
 
 
+@own_daemon
 def test_slips_are_undone_by_a_rollback_without_a_number(daemon):
     for port in (80, 81, 81):
         do(daemon, f"set virtual-server web address 192.0.2.80 port {port}")
@@ -152,6 +155,7 @@ def test_slips_are_undone_by_a_rollback_without_a_number(daemon):
     assert do(daemon, "compare").splitlines() == ["- snmp-agent location here"]
 
 
+@own_daemon
 def test_cli_shows_old_revisions_and_goes_back_to_one(daemon):
     do(daemon, "set virtual-server web address 192.0.2.80 port 80")
     assert noria(daemon, "commit", "--comment", "for <the> shop").out == "Committed.\n"
@@ -371,6 +375,7 @@ def test_cli_tells_who_has_locked_the_configuration(olga):
     assert as_olga("configure").status == 0
 
 
+@own_daemon
 def test_cli_knows_a_module_that_changed_under_its_revision(daemon, tmp_path):
     """As while somebody works on it: what was kept of the agent before does not count."""
     offered = do(daemon, "complete set virtual-server web po", XDG_CACHE_HOME=str(tmp_path))
@@ -406,6 +411,7 @@ def test_cli_shows_state_by_the_words_of_the_configuration(daemon):
     assert do(daemon, "complete drain web 1") == "10.0.0.1\t\n"
 
 
+@own_daemon
 def test_cli_tells_whose_commit_waits_to_be_confirmed(olga):
     daemon, as_olga = olga
     do(daemon, "set virtual-server web address 192.0.2.1 port 80")
@@ -453,6 +459,7 @@ def test_cli_edit_undoes_nothing_that_came_meanwhile(daemon, tmp_path, mine, the
         assert ("10.0.0.2" in do(daemon, "config")) == ("10.0.0.2" in theirs)
 
 
+@own_daemon
 def test_cli_tells_a_late_confirmation_beside_the_edits_of_others(olga):
     daemon, as_olga = olga
     do(daemon, "set snmp-agent location here")
@@ -463,6 +470,7 @@ def test_cli_tells_a_late_confirmation_beside_the_edits_of_others(olga):
     assert do(daemon, "commit") == "Committed, with changes by olga.\n"
 
 
+@own_daemon
 def test_cli_tells_whose_edits_a_whole_configuration_replaces(olga):
     daemon, as_olga = olga
     do(daemon, "set snmp-agent location here")
@@ -476,6 +484,7 @@ def test_cli_tells_whose_edits_a_whole_configuration_replaces(olga):
     assert "olga" not in noria(daemon, "compare").err
 
 
+@own_daemon
 def test_cli_shows_no_community_in_the_path_of_an_error(daemon):
     do(daemon, "set snmp-agent community sesame view absent")
     for command in ("validate", "commit"):

@@ -10,6 +10,7 @@ from cli import NORIA, Terminal, advice_of, environment, follow_advice, noria
 from daemon import BUILD, SOURCE, YANG_DIRS
 from kit.commands import do
 from netconf import item, items
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 CONFIGURATION = """\
 set virtual-server web address 192.0.2.80 port 80 real-server 198.51.100.11 80
@@ -27,6 +28,7 @@ def fixture_daemon(daemon_factory):
     return daemon
 
 
+@own_daemon
 def test_cli_finds_a_virtual_server_by_its_address(daemon):
     for word, name in (("192.0.2.80:80", "web"), ("192.0.2.80", "web"),
                        ("[2001:DB8:0::80]:443", "six"), ("2001:db8::80", "six")):
@@ -43,6 +45,7 @@ def test_cli_finds_a_virtual_server_by_its_address(daemon):
     assert "192.0.2.99" in noria(daemon, "servers", "192.0.2.80").out
 
 
+@own_daemon
 def test_cli_takes_addresses_in_lines_of_configuration(daemon):
     for line in ("set virtual-server 192.0.2.80:80 real-server 198.51.100.12 weight 2",
                  "set virtual-server 192.0.2.53:53/udp description old",
@@ -74,6 +77,7 @@ def test_cli_shows_one_vrrp_instance(daemon):
     assert "VI_1: there was no order" in do(daemon, "resume --vrrp 192.0.2.1")
 
 
+@own_daemon
 def test_cli_says_that_a_drain_replaces_the_order_of_another(daemon):
     real = "virtual-server web real-server 198.51.100.11"
     do(daemon, f"set {real} maintenance order drain owner anna reason disk")
@@ -133,6 +137,7 @@ def test_cli_asks_no_script_before_a_loss(daemon, rest):
     assert in_shell(daemon, f"commit {rest}").end().lines == ["Committed."]
 
 
+@own_daemon
 def test_cli_asks_before_an_instance_moves_to_a_missing_interface(daemon):
     subprocess.run("ip link add typo0 type veth peer name typo1".split(), check=True)
     try:
@@ -153,6 +158,7 @@ def test_cli_suggests_a_command_of_groups(daemon):
     assert "did you mean 'hand-over'?" in noria(daemon, "group", "handover").err
 
 
+@own_daemon
 def test_cli_shows_how_to_drain_a_real_server(daemon):
     refused = noria(daemon, "drain", "198.51.100.11")
     assert refused.status == 3 and "drain" not in noria(daemon, "servers", "web").out
@@ -293,6 +299,7 @@ def test_cli_names_the_file_of_another_program(daemon, tmp_path):
     assert "not a text file" in noria(daemon, "load", str(tmp_path / "file")).err
 
 
+@own_daemon
 def test_cli_completes_options_and_names(daemon):
     def offered(line):
         line = f"{NORIA} --socket {daemon.socket} {line}"

@@ -14,6 +14,7 @@ from health import QUICK, Listener, check, health
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.ssh import keygen
 from netconf import AGENT, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 WIDE = "倉庫 dépôt"
 
@@ -40,6 +41,7 @@ def column(lines, word):
     return [width(line[:line.index(word)]) for line in lines if word in line]
 
 
+@own_daemon
 def test_cli_status_says_what_is_down_and_why(daemon, shop):
     well = noria(daemon)
     assert well.status == 0 and well.lines[0].startswith("All is well")
@@ -55,6 +57,7 @@ def test_cli_status_says_what_is_down_and_why(daemon, shop):
     assert noria(daemon, "alarms").status == 2
 
 
+@own_daemon
 def test_slips_are_named_in_the_status_with_the_way_back(daemon, shop):
     def commit(words, status):
         assert noria(daemon, *words.split()).status == 0 and noria(daemon, "commit").status == 0
@@ -75,6 +78,7 @@ def test_cli_status_names_who_has_not_committed(daemon):
     assert "Changes by root are not committed" in noria(daemon).out
 
 
+@own_daemon
 def test_cli_status_warns_of_an_engine_that_is_down(daemon, tmp_path):
     with daemon.session() as session:
         session.set(f'<snmp-agent xmlns="{AGENT}"><mode>agentx</mode><agentx-socket>'
@@ -96,6 +100,7 @@ def test_cli_status_says_that_an_engine_is_starting(daemon_factory):
     daemon.kill()  # a sanitizer cannot look for leaks beside strace
 
 
+@own_daemon
 def test_cli_status_reads_of_many_servers_those_with_an_alarm(daemon, shop):
     with daemon.session() as session:
         session.set(servers("".join(server(f"more{i}", mark=i + 1) for i in range(300))))
@@ -151,6 +156,7 @@ def test_cli_shows_what_is_at_a_path(daemon, shop):
     assert wrong.status == 3 and '"nowhere"' in wrong.err and not wrong.out
 
 
+@own_daemon
 def test_cli_log_goes_on_with_what_happens(daemon, shop):
     terminal = Terminal(daemon, "log", "-f", "--since", "all", columns=200)
     terminal.wait_for("of virtual server shop is")
@@ -165,6 +171,7 @@ def test_cli_log_goes_on_with_what_happens(daemon, shop):
     assert "is not a time" in noria(daemon, "log", "--since", "yesterday").err
 
 
+@own_daemon
 def test_cli_log_ends_with_its_reader(daemon):
     """As in 'noria log -f | grep -m 1 WORD', though nothing else happens."""
     text = 'timeout 20 "$@" log -f | timeout 3 cat; echo "${PIPESTATUS[0]}"'
@@ -172,6 +179,7 @@ def test_cli_log_ends_with_its_reader(daemon):
     assert found.lines[-1] == "0" and len(found.lines) > 1 and not found.err
 
 
+@own_daemon
 def test_cli_log_that_goes_on_ends_by_a_key(daemon):
     following = Terminal(daemon, "log", "-f")
     following.wait_for("The agent has started.")
@@ -179,6 +187,7 @@ def test_cli_log_that_goes_on_ends_by_a_key(daemon):
     assert following.end().status == -signal.SIGINT
 
 
+@own_daemon
 def test_cli_log_breaks_lines_between_words(daemon, shop):
     shown = in_terminal(daemon, "log", columns=80)
     assert "root committed revision" in shown.out
@@ -226,6 +235,7 @@ def test_cli_refuses_a_wrong_command_line(daemon, arguments, word):
 @pytest.mark.parametrize("command, way, status, word", [
     ("config", ">/dev/full", 3, "disk full"), ("help", ">/dev/full", 3, "disk full"),
     ("config", "| true", 0, ""), ("drain shop --wait", ">&-", 124, "")])
+@own_daemon
 def test_cli_writes_all_or_says_so(daemon, shop, command, way, status, word):
     """On a full disk, to somebody who does not read, and to nobody."""
     text = f'set -o pipefail; timeout {2 if status == 124 else 30} "$@" {command} {way}'
@@ -297,6 +307,7 @@ def test_cli_does_not_say_that_all_is_well_to_whom_the_verdict_is_hidden(elsewhe
     assert found.status == 3 and "The status is hidden from you" in found.out
 
 
+@own_daemon
 def test_cli_goes_by_the_areas_of_a_verdict_whose_reasons_are_hidden(elsewhere):
     for line in ("address 192.0.2.1 port 80", f"real-server 127.0.0.1 {free_port()}",
                  "health check one tcp"):

@@ -14,6 +14,7 @@ from daemon import PERMIT_ADMIN, make_user
 from faults import fill, small_disk
 from kit.datastores import held, refused
 from netconf import AGENT, BASE, RpcError, item, items, stays, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.threads, pytest.mark.sanitized]
 
@@ -57,6 +58,7 @@ def test_it_is_taken_back_in_time(old):
         is_old(old)
 
 
+@own_daemon
 def test_confirming_makes_it_permanent(old):
     with old.session() as session:
         session.edit(A)
@@ -163,6 +165,7 @@ def test_persist_survives_the_session_and_any_session_confirms(old):
     assert held(old) == ["new"]
 
 
+@own_daemon
 def test_a_crash_after_the_end_of_the_session_with_persist(old):
     with old.session() as session:
         session.edit(A)
@@ -180,6 +183,7 @@ def test_a_crash_after_the_end_of_the_session_with_persist(old):
 
 
 @pytest.mark.parametrize("end", ["kill", "stop"])
+@own_daemon
 def test_a_restart_takes_it_back(old, end):
     with old.session() as session:
         session.edit(items(item("a", operation="delete") + item("b", "<value>x</value>")))
@@ -260,6 +264,7 @@ def test_cancel(old):
 
 
 @pytest.mark.parametrize("step", ["prepare", "apply"])
+@own_daemon
 def test_a_failed_one_arms_nothing(old, step):
     with old.session() as session:
         session.edit(items(item("b", f"<{step}>fail</{step}>")))
@@ -353,6 +358,7 @@ def test_terms_without_confirmed_are_refused(session):
         assert error.tag == "invalid-value"
 
 
+@own_daemon
 def test_numbers_of_entries_stay_unique(daemon):
     """What a rollback brings back keeps its numbers; what it removes leaves its number unused."""
     with daemon.session() as session:
@@ -367,6 +373,7 @@ def test_numbers_of_entries_stay_unique(daemon):
     assert number == {"a": "1", "b": "2", "c": "3"}
 
 
+@own_daemon
 def test_several_sessions_at_once(old):
     """Each makes its own trial or edit, is refused or not; in the end nothing is left over."""
     failures = []

@@ -14,6 +14,7 @@ from kit.daemons import fixture_plain_daemon  # noqa: F401 (a fixture)
 from kit.snmp import (COMMIT_FAILED, DIRECTOR, NO_ACCESS, NO_CREATION, UNDO_FAILED, VIRTUAL,
                       WRONG_VALUE, behind, send, snmp, walk)
 from netconf import RpcError, SERVERS, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 from snmp_packet import integer
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
@@ -94,6 +95,7 @@ def since(session):
     return session.get("virtual-servers/virtual-server/statistics/discontinuity-time")
 
 
+@own_daemon
 def test_a_real_server_counts_since_it_was_added_or_zeroed(ipvs, session):
     def times():
         path = "virtual-servers/virtual-server/real-server/statistics/discontinuity-time"
@@ -112,6 +114,7 @@ def test_a_real_server_counts_since_it_was_added_or_zeroed(ipvs, session):
     assert zeroed > second and reals == [zeroed, zeroed]
 
 
+@own_daemon
 def test_one_virtual_server_begins_to_count_from_zero(busy):
     wait_for(lambda: sorted(counted(busy)) == ["0", "1", "3"], "the kernel to add up")
     names = busy.get("virtual-servers/virtual-server/name")
@@ -125,6 +128,7 @@ def test_one_virtual_server_begins_to_count_from_zero(busy):
 
 
 @pytest.mark.parametrize("group", [False, True])
+@own_daemon
 def test_what_ipvsadm_sets_to_zero_is_told(busy, ipvs, group):
     """Else a manager takes the lower counters for ones that have passed 2^64."""
     if group:
@@ -143,6 +147,7 @@ def test_what_ipvsadm_sets_to_zero_is_told(busy, ipvs, group):
     assert since(busy) == after
 
 
+@own_daemon
 def test_one_begins_to_count_from_zero_by_snmp(busy, daemon):
     wait_for(lambda: sorted(counted(busy)) == ["0", "1", "3"], "the kernel to add up")
     busy.set(f'<snmp-agent xmlns="{AGENT}"><community><name>writer</name><write-as>admin</write-as>'
@@ -173,6 +178,7 @@ def writers(session):
                 "</snmp-agent>" + nacm())
 
 
+@own_daemon
 def test_a_director_begins_to_count_from_zero_by_snmp(busy, daemon):
     wait_for(lambda: sorted(counted(busy)) == ["0", "1", "3"], "the kernel to add up")
     writers(busy)
@@ -195,6 +201,7 @@ def test_a_director_begins_to_count_from_zero_by_snmp(busy, daemon):
     assert re.search(r"zero-statistics of main, by user admin", daemon.log())
 
 
+@own_daemon
 def test_a_director_that_does_not_count_from_zero_takes_the_rest_of_the_pdu_with_it(busy, daemon):
     writers(busy)
     busy.set(directors(director("blue", "absent")))
@@ -218,6 +225,7 @@ def test_a_director_that_does_not_count_from_zero_takes_the_rest_of_the_pdu_with
     assert sum(kernel_counts()) == 0, "what counts from zero cannot be taken back"
 
 
+@own_daemon
 def test_a_master_agent_cannot_take_back_what_counts_from_zero(busy, daemon, tmp_path):
     writers(busy)
     row = next(row for row, name in walk(daemon.snmp_port, f"{VIRTUAL}.2").items()
@@ -232,6 +240,7 @@ def test_a_master_agent_cannot_take_back_what_counts_from_zero(busy, daemon, tmp
     master.vanish()
 
 
+@own_daemon
 def test_all_begin_to_count_from_zero(busy):
     wait_for(lambda: sorted(counted(busy)) == ["0", "1", "3"], "the kernel to add up")
     before = since(busy)

@@ -8,6 +8,7 @@ from deploy import expect, read, run, sorry, tags
 from health import QUICK, Listener, check, checked
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, stays, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 from verdict import Verdict, wait_until_well
 
 STATE, EXCEPTION = "health/status/state", "health/status/exception"
@@ -43,6 +44,7 @@ def expect_kept(session, *listeners):
 
 
 @pytest.mark.sanitized
+@own_daemon
 def test_the_floor_keeps_the_last_servers_that_fail(daemon, session):
     first, second, third = listeners = start(3)
     serve(session, listeners, FLOOR)
@@ -120,6 +122,7 @@ def test_with_a_role_only_a_lost_quorum_is_a_fault(daemon, session):
         session.set(checked(FLOOR))
 
 
+@own_daemon
 def test_resume_waits_for_a_server_that_had_its_role(daemon, session):
     patched, _ = listeners = start(2)
     serve(session, listeners, ROLE)
@@ -145,6 +148,7 @@ def test_resume_waits_for_the_checks(daemon, session, target):
     assert not read(session, "order/kind") and read(session, STATE)[name(patched)] == "up"
 
 
+@own_daemon
 def test_resume_trusts_no_result_from_before_its_call(daemon, session):
     patched, _ = listeners = start(2)
     serve(session, listeners, timers="<delay-loop>600</delay-loop>")

@@ -12,6 +12,7 @@ from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.datastores import refusal
 from kit.steering import judge, verdict
 from netconf import RpcError, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -26,6 +27,7 @@ def web(name, where, address="192.0.2.1", operation=None):
                   operation=operation)
 
 
+@own_daemon
 def test_main_is_there_without_being_configured(session):
     assert session.get("directors/director/name") == ["main"]
     assert session.get(of("main", "oper-status")) == ["up"]
@@ -37,6 +39,7 @@ def test_main_is_there_without_being_configured(session):
     assert session.get(of("main", "oper-status")) == ["up"]
 
 
+@own_daemon
 def test_each_director_has_its_own_table(daemon, session, ipvs, netns):
     netns("blue")
     netns("green")
@@ -126,6 +129,7 @@ def test_main_has_no_namespace_and_every_other_director_has_one(session, ipvs):
         "data-not-unique"
 
 
+@own_daemon
 def test_a_namespace_may_come_go_and_come_again(session, ipvs, netns):
     session.set(directors(director("a", "blue")) + servers(web("one", "a") + web("two", "main")))
     assert session.get(of("a", "oper-status")) == ["down"]
@@ -155,6 +159,7 @@ def test_a_namespace_may_come_go_and_come_again(session, ipvs, netns):
     wait_for(lambda: len(lines("blue")) == 4, "its real servers")
 
 
+@own_daemon
 def test_the_alarms_of_a_director_end_with_it(session, ipvs, netns):
     report = "<reconciliation><mode>report</mode><interval>1</interval></reconciliation>"
     session.set(directors(director("a", netns("blue"), report)) + servers(web("one", "a")))
@@ -166,6 +171,7 @@ def test_the_alarms_of_a_director_end_with_it(session, ipvs, netns):
     wait_for(lambda: session.get(alarm + "is-cleared") == ["true"], "the alarm to be cleared")
 
 
+@own_daemon
 def test_a_namespace_is_noticed_when_it_comes(session, ipvs, netns):
     """Not when its turn to be tried again is there, which is five seconds after it has gone."""
     session.set(directors(director("a", netns("blue"))) + servers(web("one", "a")))
@@ -213,6 +219,7 @@ def test_the_agent_stays_in_its_own_namespace(daemon, session, ipvs, netns):
                                   capture_output=True, text=True).stdout}
 
 
+@own_daemon
 def test_what_the_kernel_refuses_after_a_verdict_is_tried_again(daemon, session):
     """Without a loopback that is up, a new namespace takes no real server. No drift is repaired."""
     session.set(servers(web("one", "blue")) + directors(director(

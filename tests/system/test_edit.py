@@ -5,8 +5,9 @@ import threading
 import pytest
 
 from daemon import NACM
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import (NULL, RpcError, item, items, real, server, servers, wait_for)
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback, pytest.mark.threads]
 

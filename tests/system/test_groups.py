@@ -4,6 +4,7 @@ import pytest
 
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -43,6 +44,7 @@ GROUP = server("web", "<scheduler>rr</scheduler>"
                + real("10.0.0.1", 0, "<weight>2</weight>") + real("10.0.0.2", 8000))
 
 
+@own_daemon
 def test_every_kind_of_member(daemon, session, ipvs):
     session.set(servers(GROUP))
     held = table(ipvs)

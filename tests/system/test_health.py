@@ -11,6 +11,7 @@ from kit.health_checks import fixture_listener, state_of  # noqa: F401 (a fixtur
 from kit.notifications import Subscriber
 from kit.steering import quorum_lost, sum_of
 from netconf import RpcError, item, items, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 
 def test_up_down_and_back(session, listener):
@@ -63,6 +64,7 @@ def test_retries_are_let_pass(session, listener):
     wait_for(is_down, "the fourth failure")
 
 
+@own_daemon
 def test_alpha_starts_down(session, listener):
     listener.close()
     session.set(checked(QUICK + "<warmup>2</warmup><alpha>true</alpha>" + check("port"),
@@ -72,6 +74,7 @@ def test_alpha_starts_down(session, listener):
     wait_for(lambda: standing(session) == [("web", "connect: Connection refused")], "the alarm")
 
 
+@own_daemon
 def test_equal_checks_are_run_once(session, listener):
     both = [server(name, health(QUICK + check("port")) + listener.real(), f"192.0.2.{i}", 80)
             for i, name in enumerate(("one", "two", "three"), 1)]
@@ -111,6 +114,7 @@ def judged(session, listeners, name):
 
 @pytest.mark.parametrize("alpha", ["false", "true"])
 @pytest.mark.parametrize("name", ["shop", "a"])
+@own_daemon
 def test_a_virtual_server_of_another_name_has_the_same_verdicts(session, listener, alpha, name):
     """Its real servers have not changed, whatever they serve."""
     other, settings = one_up_one_down(session, listener, alpha)
@@ -128,6 +132,7 @@ def test_a_virtual_server_of_another_name_has_the_same_verdicts(session, listene
 
 
 @pytest.mark.parametrize("alpha", ["false", "true"])
+@own_daemon
 def test_another_virtual_server_begins_with_what_is_known(session, listener, alpha):
     """What the same check of the same real server has found for one holds for the next one."""
     other, settings = one_up_one_down(session, listener, alpha)
@@ -141,6 +146,7 @@ def test_another_virtual_server_begins_with_what_is_known(session, listener, alp
     assert judged(session, (listener, other), "docs") == [begins, begins]
 
 
+@own_daemon
 def test_a_real_server_that_moves_takes_its_verdict_along(session, listener):
     """From one virtual server to another, whichever comes first."""
     other, settings = one_up_one_down(session, listener, "false")
@@ -154,6 +160,7 @@ def test_a_real_server_that_moves_takes_its_verdict_along(session, listener):
     assert session.get("health-engine/runs") == ["2"]
 
 
+@own_daemon
 def test_a_change_of_name_that_fails_changes_no_verdict(session, listener):
     other, settings = one_up_one_down(session, listener, "true")
     renamed = server("shop", health(settings) + listener.real() + other.real(), "192.0.2.1", 80)
@@ -217,6 +224,7 @@ def test_events(daemon, session, listener):
         assert (quorum.findtext("state"), quorum.findtext("weight-up")) == ("lost", "0")
 
 
+@own_daemon
 def test_commands_are_told(daemon, listener, tmp_path):
     heard = tmp_path / "heard"
     heard.touch()
@@ -264,6 +272,7 @@ def standing(session):
     return found
 
 
+@own_daemon
 def test_alarms(daemon, session, listener):
     session.set(checked(QUICK + check("port"), listener.real()))
     wait_state(session, listener, "up")
@@ -278,6 +287,7 @@ def test_alarms(daemon, session, listener):
              "alarms to be cleared")
 
 
+@own_daemon
 def test_without_descriptors_nothing_is_down(daemon, session):
     """What the agent lacks says nothing of a server."""
     listener = Datagrams(b"x")
@@ -308,6 +318,7 @@ def test_without_descriptors_nothing_is_down(daemon, session):
         assert alarms(after)["check-degraded"] == "true"
 
 
+@own_daemon
 def test_the_alarm_says_which_check_cannot_be_run(session, listener):
     session.set(checked(QUICK + check("port", content="<bind-interface>none0</bind-interface>"),
                         listener.real()))
@@ -345,6 +356,7 @@ def flap(session, listener):
     wait_for(lambda: alarms(session).get("flapping") == "false", "the alarm")
 
 
+@own_daemon
 def test_the_alarm_of_flapping_goes_with_the_damping(session, listener):
     flap(session, listener)
     session.edit(UNDAMPED + items(item("bad", "<apply>fail</apply>")))
@@ -357,6 +369,7 @@ def test_the_alarm_of_flapping_goes_with_the_damping(session, listener):
     wait_for(lambda: alarms(session)["flapping"] == "true", "the alarm to be cleared")
 
 
+@own_daemon
 def test_an_agent_that_starts_anew_clears_what_was_flapping(daemon, listener):
     with daemon.session() as session:
         flap(session, listener)
@@ -367,6 +380,7 @@ def test_an_agent_that_starts_anew_clears_what_was_flapping(daemon, listener):
         assert alarms(session)["flapping"] == "true"
 
 
+@own_daemon
 def test_a_deletion_that_is_taken_back_leaves_the_quorum_lost(session, listener):
     listener.close()
     session.set(checked(QUICK + check("port"), listener.real()))
@@ -381,6 +395,7 @@ def test_a_deletion_that_is_taken_back_leaves_the_quorum_lost(session, listener)
         wait_for(lambda: alarms(session)["quorum-lost"] == "false", "the alarm to be as before")
 
 
+@own_daemon
 def test_a_verdict_ends_with_its_checks_over_a_crash(daemon, listener):
     """Which comes before it could be stored that there is none any more."""
     listener.close()
@@ -404,6 +419,7 @@ GONE = {"virtual server": server("web", operation="delete"),
 
 
 @pytest.mark.parametrize("what", GONE)
+@own_daemon
 def test_alarms_end_with_what_they_are_of_over_a_crash(daemon, what):
     """Which comes before it could be stored that they are over."""
     stored = daemon.state / "alarms"
@@ -421,6 +437,7 @@ def test_alarms_end_with_what_they_are_of_over_a_crash(daemon, what):
                                    "false" if what == "real server" else "true"}
 
 
+@own_daemon
 def test_verdicts_outlive_a_restart(daemon, listener):
     listener.close()
     with daemon.session() as session:

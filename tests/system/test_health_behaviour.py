@@ -12,6 +12,7 @@ from kit.health_checks import fixture_listener, state_of  # noqa: F401 (a fixtur
 from kit.notifications import Subscriber
 from kit.steering import act, sum_of
 from netconf import RpcError, real, server, servers, stays, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 
 @contextlib.contextmanager
@@ -59,6 +60,7 @@ def test_an_address_that_was_there_before(session, listener):
         assert "suspended" not in status(session)[""]
 
 
+@own_daemon
 def test_failures_that_are_let_pass_are_logged(daemon, session, listener):
     """As keepalived's log_all_failures: those of a check that has failed already are not."""
     slow = QUICK.replace("<retry>0", "<retry>3")
@@ -75,6 +77,7 @@ def test_failures_that_are_let_pass_are_logged(daemon, session, listener):
     assert down["checks"]["quiet"]["state"] == "down"
 
 
+@own_daemon
 def test_failures_are_not_logged_unless_asked_for(daemon, session, listener):
     session.set(checked(QUICK + check("port"), listener.real()))
     wait_state(session, listener, "up")
@@ -95,6 +98,7 @@ def test_what_cannot_be_is_refused(session, content, words):
     assert words in str(error.value)
 
 
+@own_daemon
 def test_orders_count_for_the_quorum(session, listener):
     other = Listener()
     session.set(checked(QUICK + "<quorum>2</quorum>" + check("port"), listener.real(),
@@ -157,6 +161,7 @@ def test_commands_without_arguments_of_ours(session, listener, tmp_path):
 
 
 @pytest.mark.parametrize("leaf", ["hook-at-start", "omega"])
+@own_daemon
 def test_the_quorum_is_told_at_each_start(daemon, listener, tmp_path, leaf):
     heard, hook = tmp_path / "heard", tmp_path / "hook"
     hook.write_text(f"#!/bin/sh\necho $1 >> {heard}\n")
@@ -276,6 +281,7 @@ def until_quorum_is_lost(subscriber):
     return events
 
 
+@own_daemon
 def test_whoever_listens_keeps_up_with_many_changes(daemon, session, listener):
     with Subscriber(daemon.socket, timeout=60) as subscriber, ThreadPoolExecutor(1) as listening:
         subscriber.subscribe()
@@ -288,6 +294,7 @@ def test_whoever_listens_keeps_up_with_many_changes(daemon, session, listener):
         assert len(told) == len(set(told)) == MANY
 
 
+@own_daemon
 def test_what_is_still_to_be_told_is_told_when_it_is_deleted(daemon, session, listener):
     fail_at_once(session, listener)
     session.set(servers(server("web", operation="delete")))
@@ -298,6 +305,7 @@ def test_what_is_still_to_be_told_is_told_when_it_is_deleted(daemon, session, li
         "</filter>")
 
 
+@own_daemon
 def test_what_is_still_to_be_told_is_told_at_the_end(daemon, session, listener):
     fail_at_once(session, listener)
     daemon.stop()

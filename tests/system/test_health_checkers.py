@@ -7,9 +7,10 @@ import pytest
 
 from health import (HASTY, Datagrams, Listener, check, checked, health, set_check, status, wait_error,
                     wait_state)
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.health_checks import DIALOGUE
 from netconf import RpcError, real, server, servers, stays, wait_for
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing  # noqa: F401 (fixtures)
 
 
 # Send and expect

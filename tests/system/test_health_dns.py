@@ -7,6 +7,7 @@ import pytest
 
 from health import Datagrams, Listener, hear_and_say, set_check, wait_error, wait_state
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
+from shared_daemon import fixture_lender, fixture_sharing  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.sanitized
 

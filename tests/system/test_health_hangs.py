@@ -19,6 +19,7 @@ from health import Datagrams, Listener, check, health, hear_and_say, lines, stat
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import real, server as virtual, servers, wait_for
 from processes import children
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 REGISTRY = pathlib.Path(__file__).resolve().parents[2] / "backends/health/checkers/registry.c"
 TYPES = re.findall(r"&(\w+)_checker", REGISTRY.read_text(encoding="utf-8"))
@@ -191,6 +192,7 @@ def test_each_type_of_the_registry_has_a_row():
 
 @pytest.mark.release
 @pytest.mark.parametrize("kind", [each for each in TYPES if each in STREAMS])
+@own_daemon
 def test_a_fault_at_any_stage_fails_only_its_own_check(daemon, session, kind):
     name, forms = STREAMS[kind]
     with real_servers.running(getattr(real_servers, name)) as server:
@@ -217,6 +219,7 @@ def test_silence_to_a_datagram_ends_at_the_time_out(session, kind):
 
 
 @pytest.mark.parametrize("place", ["", IN_AGENT], ids=["sandbox", "agent"])
+@own_daemon
 def test_fifty_hung_handshakes_delay_neither_a_check_nor_the_stop(daemon, session, place):
     def hang(connection):
         connection.settimeout(None)
@@ -283,6 +286,7 @@ def test_a_body_that_makes_a_simple_pattern_slow(session):
     wait_for_failures(session, listeners, "takes too long")
 
 
+@own_daemon
 def test_a_library_that_does_not_return_keeps_only_one_thread(daemon, session):
     """The server chooses how often SCRAM hashes the password."""
     def ask_too_much(connection):

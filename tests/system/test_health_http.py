@@ -12,7 +12,7 @@ from health import (HASTY, QUICK, Listener, check, health, lines, request_head, 
                     status, wait_error, wait_state)
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import server, servers, wait_for
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 OK = b"HTTP/1.1 200 OK\r\n"
 BOTH = {"own": "", "libcurl": "<max-redirects>1</max-redirects>"}
@@ -263,6 +263,7 @@ def test_http_endless_body(session):
 
 
 @pytest.mark.parametrize("client", BOTH)
+@own_daemon
 def test_a_cut_body_names_max_body(daemon, session, client):
     listener = Listener(http(body=b"x" * 70000 + b"Fatal error"))
     content = f"<http>{BOTH[client]}<url><path>/</path><regex>Fatal</regex>{{}}</url></http>"

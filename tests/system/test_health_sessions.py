@@ -9,6 +9,7 @@ from health import (HASTY, Listener, check, checked, hear_and_say, lines, set_ch
                     wait_error, wait_state)
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 from verdict import Verdict
 
 pytestmark = pytest.mark.sanitized
@@ -180,6 +181,7 @@ def test_a_server_of_ldap_that_never_ends_blocks_nothing(session):
     assert status(session), "the agent answers"
 
 
+@own_daemon
 def test_a_socket_is_closed_once(daemon, session, tmp_path):
     """What is closed twice may be another thread's by then."""
     listener = Listener(directory((0x64, ENTRY)))
@@ -255,6 +257,7 @@ def wait_unable(session, words):
     wait_for(lambda: Verdict(session).find("check-degraded"), "the alarm")
 
 
+@own_daemon
 def test_certificates_of_news_servers(session, context, certificates, tmp_path):
     listener = Listener(news(context))
     ours = tmp_path / "ca.pem"

@@ -6,8 +6,9 @@ import subprocess
 import pytest
 
 from health import QUICK, Listener, check, checked, health, status, wait_state
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, real, wait_for
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing  # noqa: F401 (fixtures)
 
 
 # So seldom that what is seen is not seen by asking.

@@ -12,6 +12,7 @@ from ncclient.xml_ import to_ele
 from daemon import SOURCE, nacm
 from kit.access import GROUPS, HASH, RULES
 from netconf import RpcError, item, items, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback]
 
@@ -119,6 +120,7 @@ def test_history_rolls_running_back_at_once(session):
     assert history(session)[-1]["comment"] == f"rollback to {number}"
 
 
+@own_daemon
 def test_history_is_the_same_after_a_crash(daemon):
     with daemon.session() as session:
         for value in range(3):
@@ -131,6 +133,7 @@ def test_history_is_the_same_after_a_crash(daemon):
         assert value_of(call(session, "get-revision", before[-2]["number"])) == "1"
 
 
+@own_daemon
 def test_history_outlives_folds_and_is_bounded(daemon):
     with daemon.session() as session:
         for value in range(8):  # each fold leaves files
@@ -153,6 +156,7 @@ def test_history_outlives_folds_and_is_bounded(daemon):
             call(session, "get-revision", entry["number"])
 
 
+@own_daemon
 def test_large_files_are_listed_as_they_grow_and_move(daemon):
     comments = []
     with daemon.session() as session:
@@ -163,6 +167,7 @@ def test_large_files_are_listed_as_they_grow_and_move(daemon):
                     if "comment" in entry][-len(comments):] == comments
 
 
+@own_daemon
 def test_history_without_some_of_its_files_gives_no_wrong_revision(daemon):
     with daemon.session() as session:
         for value in itertools.takewhile(

@@ -9,6 +9,7 @@ from cli import advice_of, follow_advice
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.ipvs import DIRECTOR, table
 from netconf import RpcError, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -76,6 +77,7 @@ KINDS = {
 
 
 @pytest.mark.parametrize("kind", KINDS)
+@own_daemon
 def test_each_kind_of_service(daemon, session, ipvs, kind):
     config, key, flags, real_servers = KINDS[kind]
     session.set(servers(config))
@@ -140,6 +142,7 @@ def test_a_failure_in_another_backend_takes_the_kernel_back(session, ipvs):
     assert ipvs("-ln") == before
 
 
+@own_daemon
 def test_services_of_others_are_left_alone(daemon, session, ipvs):
     ipvs("-A", "-t", "203.0.113.1:25", "-s", "rr")
     session.set(servers(WEB))
@@ -149,6 +152,7 @@ def test_services_of_others_are_left_alone(daemon, session, ipvs):
     assert table(ipvs) == {("TCP", "203.0.113.1:25"): ("rr", {})}
 
 
+@own_daemon
 def test_a_start_makes_the_kernel_what_is_configured(daemon, session, ipvs):
     session.set(servers(WEB))
     daemon.kill()
@@ -162,6 +166,7 @@ def test_a_start_makes_the_kernel_what_is_configured(daemon, session, ipvs):
 
 
 @pytest.mark.smoke
+@own_daemon
 def test_kill_9_after_a_commit_loses_nothing(daemon, ipvs):
     for weight in (2, 3, 4):
         with daemon.session() as session:
@@ -173,6 +178,7 @@ def test_kill_9_after_a_commit_loses_nothing(daemon, ipvs):
         assert table(ipvs)[("TCP", "192.0.2.1:80")][1]["10.0.0.1:80"] == ("Masq", weight)
 
 
+@own_daemon
 def test_a_thousand_services_in_one_commit(session, ipvs):
     session.set(servers("".join(
         server(f"s{i:04}", "".join(real(f"10.{i // 256}.{i % 256}.{r}", 80) for r in range(1, 5)),

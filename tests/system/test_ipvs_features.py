@@ -7,6 +7,7 @@ import pytest
 from director import director, directors, run
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -18,6 +19,7 @@ def lines(ipvs, *options):
 SCHEDULERS = ["rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "fo", "ovf", "mh"]
 
 
+@own_daemon
 def test_every_scheduler_is_loaded_on_demand(session, ipvs):
     subprocess.run("rmmod ip_vs_ovf ip_vs_mh ip_vs_nq", shell=True, check=False,
                    capture_output=True)
@@ -52,6 +54,7 @@ SAID = {
 
 
 @pytest.mark.parametrize("case", SAID)
+@own_daemon
 def test_each_option_of_a_service(daemon, session, ipvs, case):
     content, said = SAID[case]
     session.set(servers(server("x", content, "192.0.2.1", 80)))
@@ -72,6 +75,7 @@ TUNNELS = {
 }
 
 
+@own_daemon
 def test_every_tunnel(daemon, session, ipvs):
     tunnelled = "<forwarding-method>tun</forwarding-method><tunnel>{}</tunnel>"
     session.set(servers("".join(
@@ -86,6 +90,7 @@ def test_every_tunnel(daemon, session, ipvs):
     assert "reconciled" not in daemon.log()
 
 
+@own_daemon
 def test_thresholds(daemon, session, ipvs):
     session.set(servers(server("x", real(
         "10.0.0.1", 80, "<upper-threshold>65535</upper-threshold>"
@@ -143,6 +148,7 @@ def test_each_refusal_names_the_entry_and_says_what_to_do(session, ipvs, case):
     assert lines(ipvs) == []
 
 
+@own_daemon
 def test_families_are_not_mixed_while_a_synchronisation_daemon_runs(session, ipvs):
     session.set(directors(director("main", content="<sync-daemon><backup><interface>lo</interface>"
                                                    "</backup></sync-daemon>")))

@@ -16,6 +16,7 @@ from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.metrics import METRICS, alarms, fetch, own, scrape, settings, threshold, values
 from kit.snmp import NORIA, wait_for_snmp, walk
 from netconf import RpcError, real, server, servers, stays, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 OPEN = "application/openmetrics-text"
 
@@ -29,6 +30,7 @@ def fixture_port(session):
     return port
 
 
+@own_daemon
 def test_metrics_are_what_prometheus_wants(session, port):
     status, kind, text = fetch(port)
     assert status == 200 and kind.startswith("text/plain; version=0.0.4")
@@ -41,6 +43,7 @@ def test_metrics_are_what_prometheus_wants(session, port):
     assert found['noria_node_interface_up{interface="lo"}'] == 1
 
 
+@own_daemon
 def test_metrics_of_the_first_scrape_have_what_nobody_had_sampled(session):
     port = free_port()
     session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.1", 80)))
@@ -63,6 +66,7 @@ def test_metrics_are_served_as_openmetrics(port):
     assert values(text)["noria_agent_cpu_seconds_total"] > 0
 
 
+@own_daemon
 def test_metrics_of_one_kind_are_a_part_of_all(port):
     def names(path):
         return [line.split()[2] for line in fetch(port, path)[2].splitlines()
@@ -76,6 +80,7 @@ def test_metrics_of_one_kind_are_a_part_of_all(port):
     assert fetch(port, "/metrics?kind=none")[::2] == (200, "")
 
 
+@own_daemon
 def test_metrics_tell_which_real_servers_are_up(session, port):
     up, down = Listener(), free_port()
     session.set(checked(QUICK + check("tcp"), real("127.0.0.1", up.port), real("127.0.0.1", down)))
@@ -93,6 +98,7 @@ def test_metrics_tell_which_real_servers_are_up(session, port):
     assert 0 < median <= slow < 10
 
 
+@own_daemon
 def test_metrics_have_the_latency_of_checks_as_a_histogram(session, port):
     session.set(checked(QUICK + check("tcp"), Listener().real()))
     session.set(f'<metrics xmlns="{METRICS}"><sampling><interval>1</interval></sampling></metrics>')
@@ -116,6 +122,7 @@ def test_metrics_have_the_latency_of_checks_as_a_histogram(session, port):
     assert "<name>virtual-server-check-seconds</name>" not in state
 
 
+@own_daemon
 def test_metrics_tell_how_long_a_service_was_available(daemon, session, port):
     listener = Listener()
     session.set(f'<metrics xmlns="{METRICS}"><sampling><interval>1</interval></sampling></metrics>')
@@ -140,6 +147,7 @@ def test_metrics_tell_how_long_a_service_was_available(daemon, session, port):
     assert last < scrape(port)[name] < 1
 
 
+@own_daemon
 def test_metrics_escape_names_of_interfaces(port):
     subprocess.run(["ip", "link", "add", b'o"d\\d\xff', "type", "veth"], check=True)
     try:
@@ -190,6 +198,7 @@ def test_metrics_requests_that_are_wrong(port, path, method, status):
     assert fetch(port)[0] == 200
 
 
+@own_daemon
 def test_metrics_client_that_says_or_takes_nothing_holds_nobody_up(port):
     with contextlib.ExitStack() as stack:
         for request in [b"", b"GET /metrics HT", b"GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n"] * 100:
@@ -198,6 +207,7 @@ def test_metrics_client_that_says_or_takes_nothing_holds_nobody_up(port):
         assert fetch(port)[0] == 200
 
 
+@own_daemon
 def test_metrics_are_served_while_one_address_has_very_many_connections(port):
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, 4096), hard))
@@ -235,6 +245,7 @@ def test_metrics_large_body_is_not_read(port):
         assert client.recv(100).startswith(b"HTTP/1.1 405 ")
 
 
+@own_daemon
 def test_metrics_of_the_operator_come_from_files(session, port, tmp_path):
     texts = {"good": "21.5\n", "text": "warm", "two": "1 2", "endless": "1" * 5000, "none": "nan"}
     for name, text in texts.items():
@@ -262,6 +273,7 @@ def fixture_sampled(session):
     return session
 
 
+@own_daemon
 def test_metrics_threshold_raises_an_alarm_and_clears_it(sampled, tmp_path):
     sampled.set(f'<metrics xmlns="{METRICS}">' + own(tmp_path, room="31", cellar="8") + threshold(
         "<over>30</over><clear>25</clear><resource>room*</resource><severity>major</severity>")
@@ -276,6 +288,7 @@ def test_metrics_threshold_raises_an_alarm_and_clears_it(sampled, tmp_path):
     wait_for(lambda: alarms(sampled)[0][1], "the alarm to be cleared")
 
 
+@own_daemon
 def test_metrics_threshold_waits_as_long_as_it_is_told(sampled, tmp_path):
     sampled.set(f'<metrics xmlns="{METRICS}">' + own(tmp_path, room="31")
                 + threshold("<over>30</over><for>3</for>") + "</metrics>")
@@ -284,6 +297,7 @@ def test_metrics_threshold_waits_as_long_as_it_is_told(sampled, tmp_path):
     assert time.monotonic() - begun > 2.5
 
 
+@own_daemon
 def test_metrics_threshold_judges_how_much_a_value_changes(sampled, tmp_path):
     sampled.set(f'<metrics xmlns="{METRICS}">' + own(tmp_path, disk="1000000")
                 + threshold("<judge>change</judge><under>-100</under>") + "</metrics>")
@@ -293,6 +307,7 @@ def test_metrics_threshold_judges_how_much_a_value_changes(sampled, tmp_path):
     assert alarms(sampled)[0][2].startswith("own-value changes by -")
 
 
+@own_daemon
 def test_metrics_threshold_tells_of_a_value_that_is_missing(sampled, tmp_path):
     sampled.set(f'<metrics xmlns="{METRICS}">' + own(tmp_path, room="21")
                 + threshold("<absent/><resource>room*</resource>") + "</metrics>")
@@ -308,6 +323,7 @@ def test_metrics_threshold_tells_of_a_value_that_is_missing(sampled, tmp_path):
              "the alarm of the interface")
 
 
+@own_daemon
 def test_metrics_threshold_waits_for_the_first_value_of_a_command(sampled, tmp_path):
     script, ready = tmp_path / "count", tmp_path / "ready"
     script.write_text(f"#!/bin/sh\nuntil [ -e {ready} ]; do sleep 0.1; done; cat {ready}\n")
@@ -321,6 +337,7 @@ def test_metrics_threshold_waits_for_the_first_value_of_a_command(sampled, tmp_p
              "the alarm")
 
 
+@own_daemon
 def test_metrics_threshold_has_one_alarm_for_servers_of_one_host(sampled):
     """A host that is gone, with 40 services: one alarm that names them."""
     up, gone = Listener(), [free_port() for _ in range(40)]
@@ -347,6 +364,7 @@ def test_metrics_threshold_that_is_wrong_is_refused(session, content, message):
                     "</metrics>")
 
 
+@own_daemon
 def test_metrics_of_the_operator_come_from_commands(sampled, port, tmp_path):
     """Commands that answer, hang, flood, print nonsense, fail, or are missing."""
     script = tmp_path / "sensor"
@@ -385,6 +403,7 @@ def test_metrics_command_of_a_user_that_is_missing_is_refused(session):
                     "</command><user>nobody-at-all</user></own-metric></metrics>")
 
 
+@own_daemon
 def test_metrics_are_state(session):
     reply = session.data("get", f'<filter><metrics xmlns="{METRICS}"><metric>'
                          "<name>node-memory-total-bytes</name></metric></metrics></filter>")
@@ -398,6 +417,7 @@ def test_metrics_are_state(session):
     assert re.findall("<name>(.*?)</name>", by_path) == ["node-interface-up"]
 
 
+@own_daemon
 def test_metrics_of_many_servers_are_state_where_they_are_asked_for(session):
     up = Listener()
     session.set(checked(QUICK + check("tcp"), real("127.0.0.1", up.port)))
@@ -408,6 +428,7 @@ def test_metrics_of_many_servers_are_state_where_they_are_asked_for(session):
     assert "<name>real-server-up</name>" in everything and name not in everything
 
 
+@own_daemon
 def test_metrics_are_sampled_at_the_interval_that_is_configured(session, port):
     def sampled():
         return scrape(port)["noria_agent_cpu_seconds_total"]
@@ -417,6 +438,7 @@ def test_metrics_are_sampled_at_the_interval_that_is_configured(session, port):
         wait_for(lambda last=before: sampled() > last, "the next sampling", 9)
 
 
+@own_daemon
 def test_metrics_and_thresholds_are_tables_of_noria_mib(daemon, session):
     session.set(f'<metrics xmlns="{METRICS}">' + threshold(
         "<over>3.5</over><for>60</for><severity>major</severity>", "node-load1") + "</metrics>")

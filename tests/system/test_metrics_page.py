@@ -21,9 +21,11 @@ from kit.metrics import METRICS, settings
 from kit.ssh import hash_of
 from kit.status_pages import fixture_port  # noqa: F401 (a fixture)
 from netconf import RpcError, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 from status_page import BEARER, EVIL, OLGA, TOKEN, Words, add_olga, basic, fetch, page
 
 
+@own_daemon
 def test_metrics_page_tells_what_is_down_and_why(session, port):
     up, down = Listener(), free_port()
     session.set(checked(QUICK + check("tcp"), real("127.0.0.1", up.port), real("127.0.0.1", down)))
@@ -32,6 +34,7 @@ def test_metrics_page_tells_what_is_down_and_why(session, port):
         wait_for(lambda expected=words: expected in Words(page(port)).text, words)
 
 
+@own_daemon
 def test_metrics_page_lists_the_real_servers(session, port):
     up = Listener()
     session.set(checked(QUICK + check("tcp"), up.real("<weight>7</weight>")))
@@ -56,6 +59,7 @@ def test_metrics_page_counts_open_connections(daemon_factory):
         session.set(servers(server("web", operation="delete")))
 
 
+@own_daemon
 def test_metrics_page_shows_text_as_text(session, port):
     escaped = EVIL.replace("&", "&amp;").replace("<", "&lt;")
     session.set(servers(server("web", f"<description>{escaped}</description>", "192.0.2.1", 80)))
@@ -64,6 +68,7 @@ def test_metrics_page_shows_text_as_text(session, port):
     assert words.elements.count("script") == 1  # its own
 
 
+@own_daemon
 def test_metrics_page_tells_which_resource_is_beyond_a_threshold(session, port):
     session.set(f'<metrics xmlns="{METRICS}"><sampling><interval>1</interval></sampling>'
                 "<threshold><name>link</name><metric>node-interface-up</metric><under>2</under>"
@@ -71,6 +76,7 @@ def test_metrics_page_tells_which_resource_is_beyond_a_threshold(session, port):
     wait_for(lambda: "link lo threshold-crossed" in Words(page(port)).text, "the interface")
 
 
+@own_daemon
 def test_metrics_page_wants_a_login(session, daemon, port):
     session.set(f'<netconf-server xmlns="{AGENT}"><user><name>eve</name><password>'
                 f"{hash_of('secret')}</password></user></netconf-server>")
@@ -87,6 +93,7 @@ def test_metrics_page_wants_a_login(session, daemon, port):
     assert fetch(port, **basic("eve", "secret"))[0] == 401
 
 
+@own_daemon
 def test_metrics_page_leaves_out_what_a_user_may_not_read(session, port):
     rules = ("<rule-list><name>eve</name><group>guests</group><rule><name>no-servers</name>"
              "<module-name>noria-virtual-server</module-name><access-operations>read"
@@ -193,6 +200,7 @@ def test_metrics_page_takes_no_bodies(port):
     assert fetch(port, **BEARER)[0] == 200
 
 
+@own_daemon
 def test_metrics_page_is_there_beside_a_thousand_slow_clients(session, port):
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, 4096), hard))

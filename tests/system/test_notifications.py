@@ -10,6 +10,7 @@ import pytest
 from daemon import SANITIZED
 from kit.notifications import EVENT, Subscriber, self_test, when
 from netconf import AGENT, BASE, END, NULL, RpcError, item, items, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 MANAGE = "urn:ietf:params:xml:ns:netmod:notification"
 NOTICE = "urn:ietf:params:xml:ns:yang:ietf-netconf-notifications"
@@ -113,6 +114,7 @@ def test_sessions_are_told(daemon, session, subscriber):
     assert reason(dropped.id) == "dropped"
 
 
+@own_daemon
 def test_an_idle_session_is_told_but_a_subscribed_one_stays(daemon, session, subscriber):
     subscriber.subscribe()
     session.set(f'<netconf-server xmlns="{AGENT}"><idle-timeout>1</idle-timeout></netconf-server>')
@@ -149,6 +151,7 @@ def test_a_bad_hello_is_told(daemon, subscriber):
         subscriber.next("netconf-session-end", termination_reason="bad-hello")
 
 
+@own_daemon
 def test_a_client_that_sends_no_hello_is_told_and_cut(daemon, session, subscriber):
     subscriber.subscribe()
     session.set(f'<netconf-server xmlns="{AGENT}"><hello-timeout>1</hello-timeout>'
@@ -187,6 +190,7 @@ def test_filters(session, subscriber, case):
     assert event.findtext("datastore") == "running" and event.find("edit") is not None
 
 
+@own_daemon
 def test_an_empty_filter_selects_nothing(session, subscriber):
     subscriber.subscribe(f'<filter type="subtree"/>{LONG_AGO}<stopTime>{when(2)}</stopTime>')
     self_test(session, "not wanted")
@@ -195,6 +199,7 @@ def test_an_empty_filter_selects_nothing(session, subscriber):
 
 
 @pytest.mark.parametrize("stop", ["9999-12-31T23:59:59Z", "2262-04-11T23:47:16.9Z"])
+@own_daemon
 def test_a_stop_time_that_means_never_is_never(session, subscriber, stop):
     """Beyond what 64 bits hold in nanoseconds, which the second one is just below."""
     subscriber.subscribe(f"<startTime>0001-01-01T00:00:00Z</startTime><stopTime>{stop}</stopTime>")
@@ -203,6 +208,7 @@ def test_a_stop_time_that_means_never_is_never(session, subscriber, stop):
     assert subscriber.message() == "live"
 
 
+@own_daemon
 def test_notifications_are_counted(daemon, session, subscriber):
     def counted(path):
         data = session.data("get", '<filter type="xpath" xmlns:m="urn:ietf:params:xml:ns:yang:'
@@ -247,6 +253,7 @@ def test_what_is_refused(session, subscriber, case):
     assert subscriber.message() == "hello"
 
 
+@own_daemon
 def test_one_subscription_at_a_time(daemon, session, subscriber):
     subscriber.subscribe(f"{LONG_AGO}<stopTime>{when(3600)}</stopTime>")
     with pytest.raises(RpcError) as refused:
@@ -260,6 +267,7 @@ def test_one_subscription_at_a_time(daemon, session, subscriber):
         assert other.message() == "again"
 
 
+@own_daemon
 def test_stop_time_in_the_past_replays_a_span(session, subscriber):
     for n in range(3):
         self_test(session, f"n{n}")
@@ -272,6 +280,7 @@ def test_stop_time_in_the_past_replays_a_span(session, subscriber):
         assert other.data("running")
 
 
+@own_daemon
 def test_stop_time_ends_a_subscription_that_is_live(session, subscriber):
     stop = when(4)
     subscriber.subscribe(f"<startTime>{when(0)}</startTime><stopTime>{stop}</stopTime>")
@@ -283,6 +292,7 @@ def test_stop_time_ends_a_subscription_that_is_live(session, subscriber):
     assert subscriber.data("running") and not subscriber.kept
 
 
+@own_daemon
 def test_replay_then_live_without_gap_or_duplicate(session, subscriber):
     """Events come without a pause while the subscription begins."""
     for n in range(200):
@@ -299,6 +309,7 @@ def test_replay_then_live_without_gap_or_duplicate(session, subscriber):
 
 
 @pytest.mark.parametrize("end", ["stop", "kill"])
+@own_daemon
 def test_replay_over_a_restart(daemon, end):
     with daemon.session() as session:
         session.set(items(item("a", "<value>before</value>")))
@@ -348,6 +359,7 @@ def test_an_upgrade_that_changes_capabilities_is_told(daemon_factory):
     assert "yang-library:1.1?" in changes[0].findtext("modified-capability")
 
 
+@own_daemon
 def test_a_damaged_log_does_not_stop_the_start(daemon):
     with daemon.session() as session:
         self_test(session, "first")
@@ -380,6 +392,7 @@ def test_operations_are_answered_while_events_come(daemon, session, subscriber):
     assert got == [f"n{n}" for n in range(60) for _ in range(5)]
 
 
+@own_daemon
 def test_many_subscribers_come_and_go(daemon, session):
     """Each of forty gets every event once and in order, whoever leaves meanwhile."""
     stay, leave = ([Subscriber(daemon.socket) for _ in range(40)] for _ in range(2))
@@ -401,6 +414,7 @@ def memory(daemon):
         return int(re.search(r"VmRSS:\s+(\d+)", status.read()).group(1)) << 10
 
 
+@own_daemon
 def test_a_stalled_subscriber_holds_up_nobody(daemon, session, subscriber):
     """It does not read; events are more than its queue and its sockets hold."""
     stalled = Subscriber(daemon.socket)
@@ -430,6 +444,7 @@ def test_a_stalled_subscriber_holds_up_nobody(daemon, session, subscriber):
     stalled.socket.close()
 
 
+@own_daemon
 def test_a_subscriber_that_goes_away_leaves_nothing(daemon, session):
     for _ in range(20):
         gone = Subscriber(daemon.socket)
@@ -440,6 +455,7 @@ def test_a_subscriber_that_goes_away_leaves_nothing(daemon, session):
     assert session.data("running")
 
 
+@own_daemon
 def test_a_backend_that_changes_is_told(daemon):
     """The null backend says at the start that it is up."""
     with Subscriber(daemon.socket) as subscriber:

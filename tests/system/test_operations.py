@@ -13,6 +13,7 @@ from daemon import nacm
 from kit.access import HASH
 from kit.datastores import refused
 from netconf import NULL, item, items, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.smoke, pytest.mark.loopback, pytest.mark.threads]
 
@@ -114,6 +115,7 @@ def fixture_talkative(daemon_factory):
     return daemon.start()
 
 
+@own_daemon
 def test_a_session_is_killed_while_its_call_runs(talkative):
     with talkative.session() as session, talkative.session() as waiting:
         session.set(items(item("a")))
@@ -128,6 +130,7 @@ def test_a_session_is_killed_while_its_call_runs(talkative):
         assert said(session.rpc(perform("after it", "<delay>5100</delay>"))) == ["after it"]
 
 
+@own_daemon
 def test_the_agent_ends_while_calls_run(talkative):
     with talkative.session() as waiting:
         waiting.send('<rpc xmlns="urn:ietf:params:xml:ns:netconf:base:1.0" message-id="1">' +

@@ -11,6 +11,7 @@ from kit.limits import met, setting, state
 from kit.logins import fixture_users  # noqa: F401 (a fixture)
 from kit.networks import Network
 from netconf import BASE, RpcError, item, items, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.sanitized
 
@@ -136,6 +137,7 @@ def test_a_check_sees_the_present_running_and_no_draft(daemon_factory):
         assert refusal(own.commit).app_tag == "data-not-unique"
 
 
+@own_daemon
 def test_copies_and_rollbacks_go_to_the_private_candidate(session, own):
     revision = max(map(int, session.get("history/revision/number")))
     session.set(values(a=2))
@@ -206,6 +208,7 @@ def test_a_confirmed_trial_never_returns(daemon, session, own):
 
 
 @pytest.mark.parametrize("limit", ["max-private-candidates", "max-private-candidates-per-user"])
+@own_daemon
 def test_their_number_is_limited(daemon, session, own, limit):
     session.set(setting(limit, 1))
     own.edit(values(a=2))
@@ -218,6 +221,7 @@ def test_their_number_is_limited(daemon, session, own, limit):
     assert held(own) == {"a": 2, "b": 2}
 
 
+@own_daemon
 def test_their_size_is_limited(session, own):
     many = {f"n{number}": 1 for number in range(60)}
     own.edit(values(**many))
@@ -230,6 +234,7 @@ def test_their_size_is_limited(session, own):
     assert set(held(own)) == {"a", "b", *many} - {"n0"}
 
 
+@own_daemon
 def test_small_edits_add_up_to_the_limit_unless_they_change_one_entry(session, own):
     session.set(setting("max-private-candidate-size", 1024))
     for number in range(60):

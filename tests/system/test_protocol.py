@@ -11,7 +11,7 @@ import pytest
 
 from daemon import NACM
 from netconf import AGENT, BASE, NULL, RpcError, item, items, wait_for
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.sanitized
 
@@ -388,6 +388,7 @@ def test_twenty_sessions_at_once(daemon):
         assert session.data("running").count("<item>") == 20
 
 
+@own_daemon
 def test_idle_sessions_cost_nothing(daemon):
     sessions = [daemon.session() for _ in range(10)]
 
@@ -404,6 +405,7 @@ def test_idle_sessions_cost_nothing(daemon):
     assert share < 0.05, f"{share:.0%} of a processor with ten idle sessions"
 
 
+@own_daemon
 def test_it_stops_at_once_with_sessions_open(daemon):
     sessions = [daemon.session() for _ in range(3)]
     start = time.monotonic()
@@ -436,6 +438,7 @@ def test_a_hello_that_is_too_long_ends_its_session(daemon, session):
         long.rpc("<get/>")
 
 
+@own_daemon
 def test_half_open_connections_of_one_address_do_not_close_a_login_from_another(daemon, session):
     session.set(limit("max-logins", 8))
     with contextlib.ExitStack() as opened:

@@ -10,10 +10,11 @@ from ncclient import manager
 from ncclient.xml_ import to_ele
 
 from daemon import SOURCE, YANG_DIRS
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.datastores import DEFAULTS, NMDA, ORIGIN, PREFIXES, get_data, mode
 from netconf import (AGENT, BASE, NULL, RpcError, Session, item, items, real, server, servers,
                      wait_for)
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.threads
 
@@ -149,6 +150,7 @@ def monitoring(session, content=""):
                        "</netconf-state></filter></get>")
 
 
+@own_daemon
 def test_the_state_of_sessions(daemon, session):
     with daemon.session() as other:
         other.rpc("<get-config><source><running/></source></get-config>")
@@ -171,6 +173,7 @@ def test_the_state_of_sessions(daemon, session):
                  "the end of the session that awaited the start")
 
 
+@own_daemon
 def test_statistics(daemon, session):
     def statistics():
         return {name: int(text) for name, text in elements(monitoring(session, "<statistics/>"))
@@ -194,7 +197,7 @@ def test_statistics(daemon, session):
     assert after["in-rpcs"] >= before["in-rpcs"] + 3
 
 
-@pytest.mark.usefixtures("daemon")  # nobody has edited yet
+@own_daemon  # nobody has edited yet
 def test_editors_of_the_candidate_are_shown_until_it_is_committed(session):
     def editors():
         return re.findall("user>([^<]+)<", monitoring(session, "<datastores/>"))
@@ -434,7 +437,7 @@ def test_depth(session, filter_):
     assert "<apply>" in reply
 
 
-@pytest.mark.usefixtures("daemon")  # it takes the listeners away
+@own_daemon  # it takes the listeners away
 def test_edit_data(session):
     edit_data(session, "running", items(item("a", "<value>va</value>")))
     assert "va" in session.data("running", ITEM)

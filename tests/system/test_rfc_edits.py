@@ -6,8 +6,9 @@ import xml.etree.ElementTree as ElementTree
 import pytest
 
 from daemon import NACM
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from netconf import AGENT, BASE, SERVERS, RpcError, item, items, real, server, servers
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing  # noqa: F401 (fixtures)
 
 YANG = "urn:ietf:params:xml:ns:yang:1"
 MAIL = "urn:noria:yang:noria-mail"

@@ -10,6 +10,7 @@ from ncclient.operations import RPCError
 
 from daemon import AGENT, nacm
 from netconf import BASE, NULL, RpcError, real, server, servers, stays, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 PASSWORD = "correct horse"
 WITH_DEFAULTS = "urn:ietf:params:xml:ns:yang:ietf-netconf-with-defaults"
@@ -152,6 +153,7 @@ def test_a_filter_finds_the_defaults_that_its_mode_shows(session, datastore, kin
 SAVE = "<copy-config><target><startup/></target><source><running/></source></copy-config>"
 
 
+@own_daemon
 def test_who_may_run_copy_config_saves_all_of_running(daemon, session):
     """Also what he can neither read nor write: a start from it must let administrators in."""
     with connect(daemon) as client:
@@ -168,6 +170,7 @@ def test_who_may_run_copy_config_saves_all_of_running(daemon, session):
         assert "rule-list" in client.get_config("running").data_xml
 
 
+@own_daemon
 def test_a_file_has_the_defaults_that_are_asked_for(daemon, session):
     session.set(WEB + f'<netconf-server xmlns="{AGENT}"><url-directory>{daemon.folder}/url'
                       "</url-directory></netconf-server>")
@@ -185,6 +188,7 @@ def test_a_file_has_the_defaults_that_are_asked_for(daemon, session):
             session.rpc("<discard-changes/>")
 
 
+@own_daemon
 def test_changes_of_startup_are_told(daemon, session):
     with daemon.session() as listener:
         listener.rpc(f'<create-subscription xmlns="{EVENTS}"><filter><netconf-config-change '
@@ -265,6 +269,7 @@ def test_a_byte_order_mark_is_skipped(daemon, versions):
 
 
 @pytest.mark.release
+@own_daemon
 def test_the_log_says_what_it_has_dropped(daemon, session):
     """RFC 5277, 3.4."""
     def aged():

@@ -11,6 +11,7 @@ from kit.snmp import (COMMIT_FAILED, ENABLED, NO_ACCESS, NO_CREATION, REAL, VIRT
                       WRONG_TYPE, WRONG_VALUE, Snmpd, behind, put, rows, send, snmp, subagent_of,
                       wait_for_snmp, walk)
 from netconf import real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 from snmp_packet import GAUGE, SET, exchange, integer, message
 
 pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback]
@@ -92,6 +93,7 @@ def test_an_action_is_for_those_who_may_and_takes_the_rest_of_the_pdu_with_it(da
         assert "9" in weights(session)
 
 
+@own_daemon
 def test_who_wrote_is_told_and_what_was_written_outlives_a_crash(daemon):
     row = rows(daemon)[0]
     with daemon.session() as listener:
@@ -181,6 +183,7 @@ def test_a_locked_datastore_is_not_written(daemon):
     assert send(daemon, (f"{REAL}.{WEIGHT}.{row}", integer(5, GAUGE))) == (0, 0)
 
 
+@own_daemon
 def test_a_thousand_variables_are_all_set_or_none(daemon):
     many = "".join(real(f"10.1.{n // 250}.{n % 250}", 80) for n in range(998))
     with daemon.session() as session:
@@ -195,6 +198,7 @@ def test_a_thousand_variables_are_all_set_or_none(daemon):
         assert weights(session) == ["42"] * 1000
 
 
+@own_daemon
 def test_settings_change_while_values_are_set(daemon):
     """Neither may wait for the other for ever."""
     row = rows(daemon)[0]
@@ -213,6 +217,7 @@ def test_settings_change_while_values_are_set(daemon):
     assert send(daemon, (f"{REAL}.{WEIGHT}.{row}", integer(5, GAUGE))) == (0, 0)
 
 
+@own_daemon
 def test_values_are_set_through_a_master_agent(daemon, tmp_path):
     row = rows(daemon)[0]
     weight = f"{REAL}.{WEIGHT}.{row}"
@@ -241,6 +246,7 @@ def try_weight(master, transaction, row, weight):
     return master.ask(agentx.TEST, transaction, agentx.variable(name, weight, agentx.GAUGE))
 
 
+@own_daemon
 def test_a_master_agent_takes_a_set_back(daemon, tmp_path):
     row = rows(daemon)[0]
     with daemon.session() as session:
@@ -260,6 +266,7 @@ def test_a_master_agent_takes_a_set_back(daemon, tmp_path):
         master.vanish()
 
 
+@own_daemon
 def test_a_master_agent_that_goes_away_leaves_nothing_half_done(daemon, tmp_path):
     first, second = rows(daemon)
     with daemon.session() as session:
@@ -280,6 +287,7 @@ def test_a_master_agent_that_goes_away_leaves_nothing_half_done(daemon, tmp_path
 
 
 @pytest.mark.parametrize("last", ["OPEN", "REGISTER", "ADD_CAPABILITIES", "PING"])
+@own_daemon
 def test_a_master_agent_may_go_away_while_its_answer_is_awaited(daemon, tmp_path, last):
     """The next one gets all tables. It goes away in its turn, when the agent says good-bye."""
     path, last = tmp_path / "agentx", getattr(agentx, last)

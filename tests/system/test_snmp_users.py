@@ -9,6 +9,7 @@ from kit.snmp import AGENT_VERSION, NORIA, REAL, VIRTUAL, snmp, wait_for_snmp, w
 from kit.snmp_users import (AUTH, agent, fixture_daemon, keys, reads,  # noqa: F401 (a fixture)
                             user, v3)
 from netconf import RpcError, real, server, servers, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 UNKNOWN_CONTEXTS = ".1.3.6.1.6.3.12.1.5.0"
 
@@ -23,6 +24,7 @@ def test_a_user_reads_with_each_protocol(daemon, protocol, name):
         assert not reads(daemon, protocol=name, auth="wrong password", patience=0.5)
 
 
+@own_daemon
 def test_users_change_at_run_time_and_outlive_a_restart(daemon):
     with daemon.session() as session:
         user(session)
@@ -60,6 +62,7 @@ def test_the_number_of_boots_is_on_the_disk_before_anybody_hears_it(daemon_facto
     assert kept and heard and kept[0] < heard[0]
 
 
+@own_daemon
 def test_the_number_of_boots_outlasts_a_file_that_a_full_disk_has_emptied(daemon):
     def boots():
         with daemon.session() as session:
@@ -74,6 +77,7 @@ def test_the_number_of_boots_outlasts_a_file_that_a_full_disk_has_emptied(daemon
     assert boots() == before + 1
 
 
+@own_daemon
 def test_a_damaged_engine_id_is_told(daemon):
     daemon.stop()
     (daemon.state / "snmp" / "engine-id").write_text("")
@@ -81,6 +85,7 @@ def test_a_damaged_engine_id_is_told(daemon):
     wait_for(lambda: "engine-id is damaged" in daemon.log(), "the error")
 
 
+@own_daemon
 def test_a_context_that_is_not_there_is_counted(daemon):
     with daemon.session() as session:
         user(session)
@@ -90,6 +95,7 @@ def test_a_context_that_is_not_there_is_counted(daemon):
     assert int(v3("snmpget", daemon.snmp_port, UNKNOWN_CONTEXTS).stdout.split()[1]) > before
 
 
+@own_daemon
 def test_keys_cannot_be_read_and_are_nowhere_in_clear(daemon):
     with daemon.session() as session:
         auth = keys(session, AUTH)[0]
@@ -109,6 +115,7 @@ def refusal(session, operation, content):
     return str(refused.value)
 
 
+@own_daemon
 def test_a_mistyped_secret_is_refused_without_being_told(daemon):
     def localize(password):
         return (f'<localize-snmp-password xmlns="{AGENT}"><protocol>sha256</protocol><password>'

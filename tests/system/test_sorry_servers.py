@@ -6,6 +6,7 @@ from health import QUICK, Listener, check, health
 from kit.daemons import fixture_plain_ipvs_daemon  # noqa: F401 (a fixture)
 from kit.ipvs import table
 from netconf import real, server, servers, stays, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.kernel, pytest.mark.engine("IPVS")]
 
@@ -42,6 +43,7 @@ def configure(session, listeners, content="", more=""):
         + "".join(listener.real() for listener in listeners), "192.0.2.1", 80)))
 
 
+@own_daemon
 def test_one_that_is_inhibited_waits_with_weight_0(daemon, listeners, ipvs):
     with daemon.session() as session:
         configure(session, listeners)

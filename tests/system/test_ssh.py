@@ -14,6 +14,7 @@ from daemon import AGENT
 from kit.ssh import (PASSWORD, connect, fixture_daemon, fixture_keys,  # noqa: F401 (fixtures)
                      hash_of)
 from netconf import BASE, END, item, items, wait_for
+from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.smoke, pytest.mark.confined, pytest.mark.loopback]
 
@@ -26,6 +27,7 @@ def test_login_with_a_key(daemon, keys, kind):
         assert "urn:ietf:params:netconf:base:1.1" in client.server_capabilities
 
 
+@own_daemon
 def test_a_session_closes_no_descriptor_twice(daemon, tmp_path):
     """The second close would hit whatever another thread has just opened."""
     report = tmp_path / "strace"
@@ -60,6 +62,7 @@ WRONG = {"wrong password": {"password": "wrong"},
 
 
 @pytest.mark.parametrize("case", WRONG)
+@own_daemon
 def test_a_wrong_login_is_refused(daemon, case):
     with pytest.raises(AuthenticationError):
         connect(daemon, **WRONG[case])
@@ -156,6 +159,7 @@ def test_a_password_can_be_changed(daemon):
         connect(daemon, password=PASSWORD)
 
 
+@own_daemon
 def test_a_new_address_is_served_at_once_and_a_deleted_one_no_more(daemon):
     old = daemon.ssh_port
     from daemon import free_port
@@ -170,6 +174,7 @@ def test_a_new_address_is_served_at_once_and_a_deleted_one_no_more(daemon):
             connect(daemon, password=PASSWORD)
 
 
+@own_daemon
 def test_the_host_key_stays(daemon):
     def fingerprint():
         scan = subprocess.run(["ssh-keyscan", "-p", str(daemon.ssh_port), "127.0.0.1"],
@@ -184,6 +189,7 @@ def test_the_host_key_stays(daemon):
     assert fingerprint() == before
 
 
+@own_daemon
 def test_a_host_key_that_others_can_read_is_refused(daemon):
     daemon.stop()
     for key in daemon.state.glob("ssh_host_*"):

@@ -4,9 +4,10 @@ import os
 
 import pytest
 
+from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.datastores import copy, refused
 from netconf import AGENT, BASE, NULL, RpcError, item, items
-from shared_daemon import fixture_session, fixture_shared  # noqa: F401 (fixtures)
+from shared_daemon import fixture_lender, fixture_sharing  # noqa: F401 (fixtures)
 
 
 @pytest.fixture(name="folder")
