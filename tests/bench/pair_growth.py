@@ -5,8 +5,9 @@
     LIMIT=60     the seconds after which a command, a reply or a wait has failed
 
 A cell is one operation on one shape. The last line is 'ratio R': the worst growth over what the job
-needs. The exit status is 1 if a set-up or a cell has failed, or a move has missed a goal.
-README.md has the method. Run by tools/bench.
+needs, scaled for the cells that have their own limit in pair_limits.py. The exit status is 1 if a
+set-up or a cell has failed, a cell is above its limit, or a move has missed a goal. README.md has
+the method. Run by tools/bench.
 """
 
 import contextlib
@@ -27,22 +28,24 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 from daemon import SOURCE  # noqa: E402
 from pair_keepalived import move_alone  # noqa: E402
+from pair_limits import ACCEPTED, GOAL, MOVE_OVER_KEEPALIVED, cell_limit, cell_ratio  # noqa: E402
 from pair_operations import CHANGE, OPERATIONS, begin  # noqa: E402
 from pair_rig import FAILURES, IN_GUEST, Cost, Pair, new_pair  # noqa: E402
 from pair_shapes import SHAPES, Shape  # noqa: E402
 from pairs import PAIRS  # noqa: E402
+from scale import meets, scaled  # noqa: E402
 
-FACTOR, GOAL = 10, 2
+FACTOR = 10
 LEAST_SECONDS, LEAST_MIB = 0.020, 4  # Less time does not count; less memory counts as so much.
 STEP_SECONDS = 0.010  # of the kernel's coarsest clock
 # The rounds of a cell, and the seconds after which it gets no more. A guest's times spread widely.
 ROUNDS, ENOUGH, ENOUGH_BY_CLOCK = (25, 6, 60) if IN_GUEST else (PAIRS, 2, 15)
 SET_UP = ("load", "rest")  # They are measured once, whatever is chosen.
 MOVES = ("maintenance", "fail-over")
-MOVE_SECONDS, MOVE_LATENESS, MOVE_OVER_KEEPALIVED = 10, 1, 3
+MOVE_SECONDS, MOVE_LATENESS = 10, 1
 HEADING = (f"{'shape':15} {'size':>5} {'operation':11} {'rounds':>6} {'small ms':>9} "
            f"{'large ms':>9} {'small MiB':>9} {'large MiB':>9} {'answer':>6} {'needs':>5} "
-           f"{'time':>6} {'memory':>6}")
+           f"{'time':>6} {'memory':>6} {'limit':>5}")
 
 
 class Cell(NamedTuple):
@@ -50,7 +53,7 @@ class Cell(NamedTuple):
 
     name: str
     ratio: float
-    missed: bool = False  # a goal of a move
+    missed: bool = False  # its limit, or a goal of a move
 
 
 def summary(costs: list[Cost]) -> Cost:
@@ -64,7 +67,7 @@ def rounds(shape: Shape, operation: str, pairs: list[Pair]) -> list[list[Cost]]:
     """The costs on each pair, which take turns."""
     costs: list[list[Cost]] = [[] for _ in pairs]
     end = time.monotonic() + ENOUGH_BY_CLOCK
-    for _ in range(1 if operation in SET_UP else ROUNDS):
+    for _ in range(1 if operation in SET_UP else scaled(ROUNDS, 1)):
         for pair, own in zip(pairs, costs):
             try:
                 pair.settle(CHANGE if not own else 0.02)
@@ -79,8 +82,8 @@ def rounds(shape: Shape, operation: str, pairs: list[Pair]) -> list[list[Cost]]:
 def misses_goals(operation: str, size: int, move: Cost) -> bool:
     """Print the figures of a move of many instances beside their goals."""
     over, alone = move.agents / move.keepalived, move_alone(size)
-    missed = (move.clock > MOVE_SECONDS or move.lateness >= MOVE_LATENESS
-              or over > MOVE_OVER_KEEPALIVED)
+    missed = not meets(move.clock <= MOVE_SECONDS and move.lateness < MOVE_LATENESS
+                       and over <= MOVE_OVER_KEEPALIVED)
     print(f"  {operation} of {size}: {move.clock:.1f} s by the clock ({MOVE_SECONDS} at most); "
           f"checks {max(move.lateness, 0):.2f} s late (below {MOVE_LATENESS})"
           f"{'; a goal is MISSED' if missed else ''}\n"
@@ -99,26 +102,29 @@ def measure(shape: Shape, operation: str, pairs: list[Pair]) -> Cell:
     except AssertionError as error:
         print(f"{line} FAILED {' '.join(str(error).split())[:300]}", flush=True)
         return Cell(name, math.inf)
-    small, large = map(summary, costs)
+    small, large = summary(costs[0]), summary(costs[-1])
     needs = FACTOR if operation in shape.on_all.split() else 1
     slower = large.time / max(small.time * needs, STEP_SECONDS)
     larger = max(large.memory, LEAST_MIB) / max(small.memory, LEAST_MIB) / needs
-    ratio = max(slower, larger) if large.time > LEAST_SECONDS else 0
-    note = "  below 20 ms" if not ratio else f"  above {GOAL}" if ratio > GOAL else ""
+    ratio = cell_ratio(shape.name, operation, slower, larger) if large.time > LEAST_SECONDS else 0
+    missed = not meets(ratio <= GOAL)
+    note = "  below 20 ms" if not ratio else "  ABOVE its limit" if missed else ""
     print(f"{line} {len(costs[0]):6} {small.time * 1e3:9.1f} {large.time * 1e3:9.1f} "
           f"{small.memory:9.1f} {large.memory:9.1f} {(large.answer + 1) / (small.answer + 1):6.1f} "
-          f"{needs:5} {slower:6.2f} {larger:6.2f}{note}", flush=True)
-    return Cell(name, ratio, shape.name == "instances" and operation in MOVES
-                and misses_goals(operation, size, large))
+          f"{needs:5} {slower:6.2f} {larger:6.2f} {cell_limit(shape.name, operation):5}{note}",
+          flush=True)
+    if shape.name == "instances" and operation in MOVES:
+        missed |= misses_goals(operation, size, large)
+    return Cell(name, ratio, missed)
 
 
 def cells_of(shape: Shape, operations: list[str]) -> Iterator[Cell]:
     """They end if the set-up fails."""
-    size = int(os.environ.get("SIZE", shape.size))
+    size = int(os.environ.get("SIZE", scaled(shape.size, 10)))
     try:
         with contextlib.ExitStack() as stack:
             pairs = [stack.enter_context(new_pair(each, shape.needs_ipvs))
-                     for each in (size // FACTOR, size)]
+                     for each in scaled((size // FACTOR, size), (size,))]
             for pair in pairs:
                 begin(pair)
             for operation in dict.fromkeys([*SET_UP, *operations]):
@@ -153,6 +159,7 @@ def chosen() -> tuple[list[str], list[str]]:
 
 def main() -> int:
     shapes, operations = chosen()
+    assert all(shape in SHAPES and operation in OPERATIONS for shape, operation in ACCEPTED)
     if sys.argv[1:]:
         pathlib.Path(sys.argv[2]).write_bytes(
             pickle.dumps(list(cells_of(SHAPES[sys.argv[1]], operations))))
@@ -165,7 +172,7 @@ def main() -> int:
     if measured := [cell for cell in cells if cell.ratio < math.inf]:
         worst = max(measured, key=lambda cell: cell.ratio)
         print(f"{sum(cell.ratio > GOAL for cell in measured)} of {len(measured)} measured cells "
-              f"are above {GOAL}; the worst is {worst.name}, with {worst.ratio:.2f}")
+              f"are above their limit; the worst is {worst.name}, with {worst.ratio:.2f}")
     for what, names in (("failed", failed), ("missed a goal", missed)):
         if names:
             print(f"{what}: {', '.join(names)}")
