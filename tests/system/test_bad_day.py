@@ -2,6 +2,8 @@
 
 import re
 import sys
+import threading
+import time
 
 import pytest
 
@@ -91,8 +93,12 @@ FAILED = {"error": "set-up: waited"}
 
 @pytest.mark.parametrize("known, this, release, complaint", [
     ([], [QUICK], [], None),
-    ([], [FAILED], [], "set-up: waited"),
-    ([], [FALSE], [], "NEW: nat shell maintenance breaks law 2"),
+    ([], [FAILED, FAILED], [], "set-up: waited"),
+    ([], [FAILED, QUICK], [], None),
+    ([], [FALSE, FALSE], [], "NEW: nat shell maintenance breaks law 2"),
+    ([], [FALSE, QUICK], [], None),
+    ([], [FALSE, {**QUICK, "lost": 1}], [], "NEW: nat shell maintenance breaks law 2-work"),
+    ([], [{**QUICK, "fenced": 1}], [], "NEW: nat shell maintenance breaks law 2-work"),
     (["2-done"], [FALSE], [], None),
     (["2-done"], [{**FALSE, "lost": 1}], [], "NEW: nat shell maintenance breaks law 2-work"),
     (["2-done"], [QUICK, QUICK], [], "GONE: nat shell maintenance keeps law 2"),
@@ -118,6 +124,27 @@ def test_bad_day_passes_only_with_the_known_breaches(monkeypatch, capsys, tmp_pa
     assert table.report(run.results) == (complaint is None)
     assert (complaint or cell.name) in capsys.readouterr().out
     assert not any(run.plays.values()), "a play is left out"
+
+
+def test_bad_day_repeats_a_cell_and_plays_the_release_with_no_other_row_beside(monkeypatch):
+    playing, beside, first_plays = set(), [], threading.Barrier(2, timeout=60)
+
+    class SlowRun(Run):
+        def play(self, build, words, columns):
+            playing.add(words[-1])
+            if len(self.results) < 2:
+                first_plays.wait()
+            else:
+                time.sleep(0.1)  # another row would begin meanwhile
+                beside.append(len(playing) - 1)
+            playing.remove(words[-1])
+            super().play(build, words, columns)
+
+    monkeypatch.setattr(bad_day_run, "install_release", lambda *_: None)
+    cells = [Cell(row, "shell", "maintenance", 1, "5558cfb4") for row in ("nfs", "nat")]
+    bad_day_run.Table(cells, {}).play_all(SlowRun({"this": [SLOW] * 4, "last": [SLOW] * 2}),
+                                          rigs=2, light={"nat"})
+    assert beside == [0, 0, 0, 0]
 
 
 def test_bad_day_stores_only_a_better_result(tmp_path):

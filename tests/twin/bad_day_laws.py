@@ -18,17 +18,11 @@ LAWS = STATUS, DONE, WORK, REFUSED, GUARD, RELEASES = (
     "1-status", "2-done", "2-work", "3-refused", "4-guard", "5-releases")
 HARMLESS = ("minor-down", "stray-syns", "link-anew", "late-address")
 CRITICAL_BY = 35  # seconds; monitoring.md promises at most 30 without a planned move
-LATER = "is served only later"
 
 
 class Breach(NamedTuple):
     law: str
     text: str
-
-    @property
-    def is_about_time(self):
-        """A guest that shares its processor can cause such a breach."""
-        return self.law == RELEASES or status_law.LATE in self.text or LATER in self.text
 
 
 def judge_status(cell, result):
@@ -57,7 +51,7 @@ def judge_done(result):
                 result, command["ended"] + result["slack"], command["until"]):
             lasts = stays_unserved(result, result["commands"][-1])
             yield (f"'{command['name']}' succeeds, but the client "
-                   f"{'stays unserved' if lasts else LATER}")
+                   f"{'stays unserved' if lasts else 'is served only later'}")
 
 
 def judge_work(result):

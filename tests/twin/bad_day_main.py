@@ -18,9 +18,9 @@ def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("words", nargs="*", metavar="WORD", default=os.getenv("ONLY", "").split(),
                         help="play only these rows, faults and operations of bad_day.cells")
-    parser.add_argument("--rigs", type=int, default=len(os.sched_getaffinity(0)),
+    parser.add_argument("--rigs", type=int, default=max(1, len(os.sched_getaffinity(0)) // 2),
                         help="how many rows with pacemaker run side by side, and how many others "
-                        "(one of each for each processor)")
+                        "(one of each for two processors)")
     parser.add_argument("--logs", type=Path, help="keep the logs and results.json in this folder")
     parser.add_argument("--store", metavar="COMMIT",
                         help="NORIA_BUILD is this release: store its results where they are best")

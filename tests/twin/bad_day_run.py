@@ -46,45 +46,48 @@ class Table:
         return laws.compare_with_known({cell.name: self.judge(cell) for cell in cells}, self.known)
 
     def is_doubtful(self, cell):
-        """Whether the cell differs from the list, and only the machine's speed may be the cause."""
-        new, gone = self.compare([cell])
-        return (new or gone) and all(
-            breach.is_about_time for breach in self.judge(cell) if (cell.name, breach.law) in new)
+        """Whether the cell has failed, and lost no work. The machine's load may be the cause."""
+        result = self.result(cell)
+        return "error" in result or (any(self.compare([cell])) and not any(laws.judge_work(result)))
+
+    def describe_play(self, cell):
+        return (self.result(cell).get("error")
+                or "; ".join(one.text for one in self.judge(cell)) or "no breach")
 
     def play_row(self, build, row, cells):
         began = time.monotonic()
         self.run.play(build, [build, row], [cell.column for cell in cells])
         self.minutes.setdefault(row, (time.monotonic() - began) / 60)
 
-    def play(self, plays, rigs, light):
-        """`plays` has pairs of a build and a cell. The cells of a row share a boot."""
+    def play(self, build, cells, rigs=1, light=()):
+        """The cells of a row share a boot. Without the last two arguments, each row plays alone."""
         rows = {}
-        for build, cell in plays:
-            rows.setdefault((build, cell.row), []).append(cell)
+        for cell in cells:
+            rows.setdefault(cell.row, []).append(cell)
         with ThreadPoolExecutor(rigs) as busy, ThreadPoolExecutor(rigs) as idle:
-            for job in [(idle if row in light else busy).submit(self.play_row, build, row, cells)
-                        for (build, row), cells in rows.items()]:
+            for job in [(idle if row in light else busy).submit(self.play_row, build, row, ones)
+                        for row, ones in rows.items()]:
                 job.result()
 
     def play_all(self, run, rigs=1, light=()):
         """`light` names the rows that need little processor time."""
         self.run = run
-        self.play([(THIS, cell) for cell in self.cells], rigs, light)
+        self.play(THIS, self.cells, rigs, light)
         if self.release:
             return
-        doubtful = [cell for cell in self.list_played() if self.is_doubtful(cell)]
+        doubtful = [cell for cell in self.cells if self.is_doubtful(cell)]
         for cell in doubtful:
-            self.first_plays[cell] = self.result(cell)["unserved"]
-            print(f"Played once more: {cell.name}. The first play had: "
-                  f"{'; '.join(one.text for one in self.judge(cell)) or 'no breach'}.", flush=True)
-        self.play([(THIS, cell) for cell in doubtful], rigs, light)
+            print(f"Played again alone: {cell.name}. "
+                  f"The first play had: {self.describe_play(cell)}.", flush=True)
+            self.first_plays[cell] = self.result(cell).get("unserved", math.inf)
+        self.play(THIS, doubtful)
         slower = [cell for cell in self.list_played()
                   if any(breach.law == laws.RELEASES for breach in self.judge(cell))]
         if slower:
             install_release(run.folder)
         for cell in slower:
             print(f"Played with the last release: {cell.name}.", flush=True)
-        self.play([(LAST, cell) for cell in slower], rigs, light)
+        self.play(LAST, slower)
 
     def format_cell(self, cell):
         result = self.result(cell)
