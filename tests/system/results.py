@@ -36,8 +36,8 @@ def record(queue, word, test, details=""):
 
 
 def record_item(item, word, details=""):
-    queue = item.config.option.queue
-    record(queue.name if queue else "system", word, item.nodeid, details)
+    batch = item.config.option.batch
+    record(batch.parent.name if batch else "system", word, item.nodeid, details)
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -1,21 +1,25 @@
 """
-A plug-in of pytest: which tests a run takes. Only the markers of a test decide (tests/README.md).
+A plug-in of pytest: which tests a run takes. The markers give the tier of a test, and turns.py says
+which tests of the default tier have their turn (tests/README.md).
 
 With --plan, no test runs. The chosen tests are sorted into a queue for each build and each place,
 and tools/check starts runs that work through these queues (work_queue.py). A queue is named
-BUILD-PLACE. In the release tier, each file for the lab has a queue BUILD-PLACE-FILE.
+BUILD-PLACE.
 """
 
+import collections
 import pathlib
 
 import results
 import summary
+import turns
 import work_queue
 from engine_tests import engine_of
 
 MARKERS = (
     "smoke: belongs to the smoke tier; the release tier also runs it under sanitizers",
-    "release(part, ...): belongs to the release tier, and needs these parts of tools/packages",
+    "release: CI cannot run it, so it belongs to the release tier",
+    "needs(part, ...): needs these parts of tools/packages, so runs on this Debian",
     "solo: with 'release' and 'guests': measures times, so runs beside no other test",
     "sanitized: CI runs it under ASan and UBSan, and the release tier without them",
     "confined: like 'sanitized', but CI also runs it without them, to have the seccomp filter",
@@ -36,8 +40,8 @@ def pytest_addoption(parser):
     parser.addoption("--word", default="", help="run the tests whose name holds this word")
     parser.addoption("--engines", action="store_true",
                      help="run the tests that CI runs on Debian 13 alone")
-    parser.addoption("--without-engines", action="store_true",
-                     help="leave out the tests that CI runs on Debian 13, or on both Debians")
+    parser.addoption("--without-solo", action="store_true",
+                     help="leave out the tests that run beside no other test")
     parser.addoption("--alone", action="store_true",
                      help="run the tests that share fixtures, and give each test new ones")
     plan = parser.getgroup("plan")
@@ -46,6 +50,12 @@ def pytest_addoption(parser):
     plan.addoption("--build", default="release", help="the preset of the build to test")
     plan.addoption("--engines-on", metavar="RELEASE",
                    help="give the engines' tests to the build on this Debian")
+    plan.addoption("--batches", choices=["due", "costly", "unmeasured"],
+                   help="plan only those that CI runs on this commit, those that take turns, or "
+                   "those whose cost is to be measured")
+    plan.addoption("--measure", action="append", default=[], metavar="WORD",
+                   help="a batch whose name holds this word counts as unmeasured")
+    plan.addoption("--part", metavar="K/N", help="plan one of N parts of equal cost")
     plan.addoption("--results", type=pathlib.Path,
                    help="leave out the tests that the results in this folder have settled")
     plan.addoption("--no-namespaces", metavar="REASON", help="skip the tests that need them")
@@ -85,7 +95,7 @@ def shared_fixtures(item):
 
 
 def is_meant(item, option):
-    if option.without_engines and (engine_of(item) or has(item, "both_debians")):
+    if option.without_solo and has(item, "solo"):
         return False
     return (option.word in item.nodeid and (not option.alone or shared_fixtures(item))
             and (not option.engines or can_move(item)))
@@ -93,7 +103,7 @@ def is_meant(item, option):
 
 def can_move(item):
     """Whether a test is of an engine, and needs nothing of the machine's own system."""
-    return engine_of(item) and not has(item, "both_debians")
+    return engine_of(item) and not has(item, "both_debians") and not has(item, "needs")
 
 
 def runs_of(item, option):
@@ -115,12 +125,17 @@ def runs_of(item, option):
 
 
 def queue_of(item, build, option):
-    """A test of the release tier may leave its guest unusable, so its file has its own queue."""
     place = "solo" if has(item, "solo") else place_of(item)
     if option.no_namespaces and place == "host" and has(item, "loopback"):
         place = "loopback"
-    apart = has(item, "release") and has(item, "kernel")
-    return f"{build}-{place}" + (f"-{item.path.stem}" if apart else "")
+    return f"{build}-{place}"
+
+
+def batch_of(item):
+    """A file's tests share its fixtures. A test that boots guests is long enough to go alone."""
+    if not has(item, "guests"):
+        return item.path.name
+    return f"{item.path.name}::{item.originalname if shared_fixtures(item) else item.name}"
 
 
 def obstacle_of(item, option):
@@ -130,9 +145,13 @@ def obstacle_of(item, option):
     return None if has(item, "loopback") else option.no_namespaces
 
 
+def needs_of(item):
+    return {part for marker in item.iter_markers("needs") for part in marker.args}
+
+
 def packages_of(queue, item):
     """The parts of tools/packages that a test needs besides those of its tier."""
-    parts = {part for marker in item.iter_markers("release") for part in marker.args}
+    parts = needs_of(item)
     if place_of(item) in ("guests", "nftables"):
         parts.add("nftables")  # a test cannot download the kernel for qemu: it has no network
     if queue.startswith("sanitize-") and place_of(item) != "host":
@@ -143,42 +162,85 @@ def packages_of(queue, item):
 def without_settled(queue, tests, settled):
     """
     A test may have failed because of its neighbour, so the tests of its fixtures run again too.
-    The release tier's tests in one guest build on each other, so all of them do.
+    The tests in one guest may build on each other, so all of them do.
     """
     left = {item for item in tests if f"{queue}/{item.nodeid}" not in settled}
-    if any(has(item, "release") and has(item, "kernel") for item in left):
+    if any(has(item, "kernel") for item in left):
         return tests
     spoiled = {fixture for item in left for fixture in shared_fixtures(item)}
     return [item for item in tests if item in left or shared_fixtures(item) & spoiled]
 
 
-def sort_into_queues(items, option):
-    """Also record each test as due or skipped, so that the summary misses none."""
-    queues = {}
+def sort_into_batches(items, option):
+    """By the name of each batch, a pair of the queue and the test for each run of a test."""
+    batches = collections.defaultdict(list)
     for item in items:
         for build, tier in runs_of(item, option):
-            if not is_asked_for(tier, option):
-                continue
-            queue = queue_of(item, build, option)
+            if is_asked_for(tier, option):
+                batches[batch_of(item)].append((queue_of(item, build, option), item))
+    return batches
+
+
+def estimate(name, runs, costs):
+    """The processor seconds of a batch, with the installation of its rare packages."""
+    parts = {part for _, item in runs for part in needs_of(item)}
+    return turns.estimate(name, costs, len(runs)) + turns.INSTALLATION * len(parts)
+
+
+def find_due(batches, costs):
+    turn, changed = turns.read_history(turns.COSTS.parent)
+    results.record("system", "turn", "share", f"{turn + 1} of {turns.SHARES}")
+    estimates = {name: estimate(name, runs, costs) for name, runs in batches.items()}
+    return turns.choose(estimates, costs, turn, changed)
+
+
+def choose_batches(batches, costs, option):
+    """The batches to run. The longest come first, so that all jobs end at about one time."""
+    names = set(batches)
+    if option.batches == "due":
+        names = find_due(batches, costs)
+    elif option.batches == "costly":
+        names = {name for name in names if not turns.runs_always(name, costs)}
+    elif option.batches == "unmeasured":
+        cases = {name: len(runs) for name, runs in batches.items()}
+        names = turns.find_unmeasured(cases, costs, option.measure)
+    if option.part:
+        number, count = map(int, option.part.split("/"))
+        names = set(turns.deal(names, costs, count)[number - 1])
+    for name, runs in batches.items():
+        results.record("system", "planned" if name in names else "waits", name, str(len(runs)))
+    clock = {name: costs[name].clock if name in costs else len(batches[name]) for name in names}
+    return {name: batches[name] for name in sorted(names, key=lambda name: (-clock[name], name))}
+
+
+def sort_into_queues(batches, option):
+    """Also record each test as due or skipped, so that the summary misses none."""
+    queues = collections.defaultdict(dict)
+    for name, runs in batches.items():
+        for queue, item in runs:
             if obstacle := obstacle_of(item, option):
                 results.record(queue, "skip", item.nodeid, obstacle)
             else:
                 results.record(queue, "due", item.nodeid, engine_of(item))
-                queues.setdefault(queue, []).append(item)
+                queues[queue].setdefault(name, []).append(item)
     return queues
 
 
 def write_plan(items, option):
     """Write the queues, and beside their folder what tools/check has to prepare for them."""
+    parts, costs = set(), turns.read_costs()
     settled = summary.Results(option.results).settled() if option.results else set()
-    parts = set()
-    for queue, tests in sort_into_queues(items, option).items():
-        if tests := without_settled(queue, tests, settled):
-            work_queue.write(option.plan / queue, tests)
-        for item in tests:
+    chosen = choose_batches(sort_into_batches(items, option), costs, option)
+    for queue, batches in sort_into_queues(chosen, option).items():
+        batches = {name: left for name, tests in batches.items()
+                   if (left := without_settled(queue, tests, settled))}
+        if batches:
+            apart = {name for name in batches if turns.runs_apart(name, costs)}
+            work_queue.write(option.plan / queue, batches, apart)
+        for item in (item for tests in batches.values() for item in tests):
             parts |= packages_of(queue, item)
-        if option.engines_on or any(has(item, "both_debians") for item in tests):
-            option.plan.with_suffix(".both-debians").touch()
+            if option.engines_on or has(item, "both_debians"):
+                option.plan.with_suffix(".both-debians").touch()
     option.plan.with_suffix(".packages").write_text("".join(f"{part}\n" for part in sorted(parts)))
 
 
@@ -187,7 +249,7 @@ def pytest_collection_modifyitems(session, config, items):
     meant = [item for item in items if is_meant(item, option)]
     if option.plan and not session.testsfailed:  # else a file could not be imported
         write_plan(meant, option)
-    elif not option.queue:
+    elif not option.batch:
         kept = [item for item in meant if is_asked_for(tier_of(item), option)]
         config.hook.pytest_deselected(items=list(set(items) - set(kept)))
         items[:] = kept

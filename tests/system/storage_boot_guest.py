@@ -105,7 +105,9 @@ def upgrade_and_downgrade(node, tree):
     version = (tree / "debian/changelog").read_text().split()[1].strip("()")
     old_generator = GENERATOR.relative_to(SOURCE)
     guards = (tree / "build/release/noria-mountpoint").exists()  # since 0.8.0
-    install_old = f"cp {old}/{old_generator} {GENERATORS}"
+    makes_units = (tree / old_generator).exists()  # since 0.7.0
+    install_old = (f"cp {old}/{old_generator} {GENERATORS}" if makes_units
+                   else f"rm -f {GENERATORS}/{GENERATOR.name}")
     new_units = unit_files("", node.daemon.log_file, {})
     old_units = unit_files("", node.daemon.log_file, {}, build=tree / "build/release")
     old_units = {name: old_units[name].replace(str(PROGRAMS), f"{old}/build/release")
@@ -131,19 +133,12 @@ def upgrade_and_downgrade(node, tree):
         wait_for(lambda: is_guarded(PG), "the flag below the mount")
         traces = (f"{fragment}; find /run/systemd/generator* /etc/noria/mounts ! -type d | "
                   "grep -e srv-boot -e noria -e dev-vg | sort")
-        expected = shell(traces)
+        expected = shell(traces) if makes_units else ""
         install(shell, old_units,
                 f"{prerm('upgrade', version)} && "
                 f"sh {SOURCE}/debian/noria.postrm upgrade {version} && {install_old}")
         assert is_guarded(PG) == guards
         assert shell(traces) == expected
-
-        # A release before 0.7.0 has no generator, and would not maintain the units.
-        assert shell(f"systemctl stop noriad && sh {SOURCE}/debian/noria.postrm upgrade 0.6.0 && "
-                     f"rm {GENERATORS}/{GENERATOR.name} && systemctl daemon-reload && "
-                     "echo done") == "done"
-        assert shell(traces) == ""
-        assert shell(f"grep {ROOT} /proc/1/mountinfo") == mounts
 
 
 if __name__ == "__main__":

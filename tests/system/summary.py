@@ -7,14 +7,17 @@ With CI=true in the environment, a skip is a failure.
 Each line of a file in the folder has a word, the name of a test, and perhaps details, between tabs.
 The words are: due (with the engine, if the test has one), begin, ok, FAIL, skip (with the reason),
 why (where and how an attempt has failed), report (of a sanitizer or of a crash), and took (the
-seconds of wall time). A job has the words started and ended. The files have numbers as names.
-A later result replaces an earlier one.
+seconds of wall time). A job has the words started and ended. A batch has planned or waits (with its
+number of cases), and cost for each queue in which it has passed (with its cases there, and the
+seconds of user, system and clock). The word turn has the share that was due. The files have numbers
+as names. A later result replaces an earlier one.
 """
 
 import collections
 import os
 import pathlib
 import sys
+import textwrap
 
 import engine_tests
 
@@ -37,6 +40,20 @@ class Results:
     def settled(self):
         """The tests that do not run again. A report counts, even if it came once."""
         return self.names("ok", "skip", "report")
+
+    def batches(self, word):
+        """The number of cases of each batch that is 'planned', or that 'waits'."""
+        return {name.partition("/")[2]: int(cases) for name, cases in self.details[word].items()}
+
+    def costs(self):
+        """The processor seconds, the clock's and the cases of each batch that has passed whole."""
+        sums = collections.defaultdict(lambda: (0, 0, 0))
+        for name, figures in self.details["cost"].items():
+            batch = name.partition("/")[2]
+            cases, user, system, clock = map(float, figures.split())
+            sums[batch] = tuple(map(sum, zip(sums[batch], (user + system, clock, int(cases)))))
+        return {batch: sums[batch] for batch, cases in self.batches("planned").items()
+                if sums[batch][2] == cases}
 
     def failures(self, may_skip):
         """The reason of each failure, by the name of the test."""
@@ -72,6 +89,14 @@ def slowest(seconds):
     return [f"{float(seconds[name]):4.0f} s  {name}" for name in names[:10]]
 
 
+def waiting(batches):
+    """The files that wait for their turn, wholly or in part, each with the cases that do."""
+    files = collections.Counter()
+    for name, cases in batches.items():
+        files[name.partition("::")[0].removeprefix("test_").removesuffix(".py")] += cases
+    return textwrap.wrap(" ".join(f"{file}:{cases}" for file, cases in sorted(files.items())), 100)
+
+
 def main(folder, mode, seconds):
     results = Results(folder)
     failed = results.failures(may_skip=os.environ.get("CI") != "true")
@@ -82,13 +107,18 @@ def main(folder, mode, seconds):
     if not (passed or failed or skipped):
         sys.exit("no test's name holds that word")
     show("the slowest system tests", slowest(results.details["took"]))
-    if mode in ("smoke", "long", "release", "engines"):
+    if mode in ("smoke", "long", "turns", "release", "engines"):
         engines = {name: results.details["due"].get(name) for name in passed}
         show("the engines' tests that have passed", engine_tests.table(engines))
+    waits, turn = results.batches("waits"), results.details["turn"].get("system/share")
+    if turn:
+        show(f"not run, since share {turn} was due (FILE:CASES)", waiting(waits))
     show("skipped, and what this machine lacks", by_file(skipped))
     show("passed only when repeated", with_reasons(repeated))
     show("failed", with_reasons(failed))
     print(f"\n== in all ({seconds} s)")
+    if turn:
+        print(f"{sum(waits.values())} wait for their turn (not counted below)")
     for tests, outcome in ((skipped, "skipped"), (repeated, "passed only when repeated")):
         if tests:
             print(f"{len(tests)} {outcome} (not counted below)")

@@ -175,7 +175,6 @@ def test_announce_of_ranges_marks_and_other_directors(session, netns):
         order(session, "resume", "<director>blue</director>")
 
 
-@pytest.mark.release
 def test_announce_outlives_the_agent_and_new_routes_wait_for_fresh_checks(daemon, ipvs):
     listener = Listener(lambda connection: connection.send(b"ok"))
     greeting = check("it", "<tcp><step><number>1</number><expect>ok</expect></step></tcp>")

@@ -34,7 +34,6 @@ def fixture_site(tmp_path_factory):
             one.node.shell("ipvsadm -C")
 
 
-@pytest.mark.release
 def test_announce_lets_connections_outlive_a_hand_over(site):
     alpha, bravo = site.directors
     connections = site.connect(40)
@@ -96,7 +95,6 @@ def test_announce_reaches_the_router_with_ipv6_and_not_by_an_old_configuration(s
     wait_until_whole(alpha, bravo)
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("placing", ["virtual-address", "version vrrp-v2 excluded-address"],
                          ids=["virtual", "excluded"])
 def test_announce_follows_an_address_that_vrrp_hands_over(site, placing):
@@ -196,7 +194,6 @@ def start_frr(site, director, of_debian_13):
         wait_for((folder / f"{program}.vty").exists, program)
 
 
-@pytest.mark.release
 def test_announce_works_with_frr(site):
     alpha, bravo = site.directors
     site.kill_daemons("bravo")

@@ -38,7 +38,6 @@ def test_a_virtual_server_is_made_once(fleet):
         session.rpc("<lock><target><candidate/></target></lock>")  # Ansible has unlocked it
 
 
-@pytest.mark.release
 def test_a_change_replaces_what_was(fleet):
     """The diff has the changed lines alone, and so no secret."""
     checked = {**WEB, "persistence": {"timeout": 60}, "description": "shop",
@@ -60,7 +59,6 @@ def test_a_change_replaces_what_was(fleet):
         assert "virtual-server" not in session.data("running")
 
 
-@pytest.mark.release
 def test_what_the_model_refuses_changes_nothing(fleet):
     for wrong, message in (({"port": 0}, "persistence"), ({"schedular": "wrr"}, "is 'scheduler'")):
         assert message in fleet("virtual-server.yml", virtual_server={**WEB, **wrong}, status=2)
@@ -83,7 +81,6 @@ def test_a_real_server_is_drained(fleet):
         assert "There is no real server 10.0.0.9" in output and session.data("running") == running
 
 
-@pytest.mark.release
 def test_a_host_with_a_checked_sorry_server_is_drained_and_resumed(fleet):
     spare, order = Listener(), "virtual-servers/virtual-server/sorry-server/order/kind"
     host = {"address": "127.0.0.1", "timeout": 20}
@@ -105,7 +102,6 @@ def change_of(folder, config):
     return {"file": str(file)}
 
 
-@pytest.mark.release
 def test_a_change_on_trial_is_kept_if_all_is_well(fleet):
     change = change_of(fleet.folder, servers(server("web", address="192.0.2.10", port=80)))
     shown = fleet("trial.yml", "--check", "--diff", **change)
@@ -150,7 +146,6 @@ def test_a_play_that_breaks_off_leaves_no_change_on_trial(fleet):
         wait_for(lambda: "192.0.2.10" not in session.data("running"), "the change to be gone")
 
 
-@pytest.mark.release
 def test_a_trial_with_a_token_outlives_its_play(fleet):
     """The tasks are those of the collection's README."""
     text = (SOURCE / "integrations" / "ansible" / "README.md").read_text()
@@ -169,7 +164,6 @@ def test_a_trial_with_a_token_outlives_its_play(fleet):
             assert pending == (number == 0)
 
 
-@pytest.mark.release
 def test_settings_are_made_in_running_and_kept(fleet):
     change = change_of(fleet.folder, f'<netconf-server xmlns="{AGENT}"><idle-timeout>900'
                                      "</idle-timeout></netconf-server>")
@@ -186,7 +180,6 @@ def test_settings_are_made_in_running_and_kept(fleet):
         assert "netconf-server" in before and "<idle-timeout>" not in before
 
 
-@pytest.mark.release
 def test_what_was_kept_is_restored(fleet):
     with fleet.daemon.session() as session:
         session.set(servers(server("web", address="192.0.2.10", port=80)))
@@ -202,7 +195,6 @@ def test_what_was_kept_is_restored(fleet):
         assert session.data("running") == before
 
 
-@pytest.mark.release
 def test_an_order_is_given_and_taken_back(fleet):
     with fleet.daemon.session() as session:
         session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.10", 80)))

@@ -42,7 +42,6 @@ def install(folder, programs):
     return str(folder / ".ansible" / "collections")
 
 
-@pytest.mark.release
 @pytest.mark.skipif(not shutil.which("ansible-lint"), reason="ansible-lint is not installed")
 def test_ansible_lint_finds_nothing(tmp_path):
     copy = shutil.copytree(PLAYBOOKS, tmp_path / "copy", symlinks=True)
@@ -181,7 +180,6 @@ def try_collection(machines, folder, programs):
     change_members(play, machines, folder)
 
 
-@pytest.mark.release
 def test_the_collection_with_debians_ansible(machines, tmp_path):
     try_collection(machines, tmp_path, None)
 

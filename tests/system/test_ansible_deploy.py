@@ -187,7 +187,6 @@ def test_a_refused_deployment_leaves_no_address_drained(fleet):
     assert not (fleet.folder / "ran").exists()
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_a_deployment_takes_all_addresses_with_udp_and_a_replica(play, ipvs, tmp_path):
     """Web1 is the replica of db: nothing listens on its port 81."""
@@ -211,7 +210,6 @@ def test_a_deployment_takes_all_addresses_with_udp_and_a_replica(play, ipvs, tmp
     assert sorted(ipvs("-Sn").splitlines()) == table
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_a_deployment_cuts_a_connection_that_outlasts_the_drain(play, tmp_path):
     with client(100000) as holder:
@@ -224,7 +222,6 @@ def test_a_deployment_cuts_a_connection_that_outlasts_the_drain(play, tmp_path):
     assert address not in (tmp_path / "table").read_text()
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.parametrize("names", [{"rolling_tag": "{{ inventory_hostname }}"}, {}],
                          ids=["tag", "address"])

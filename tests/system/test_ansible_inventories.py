@@ -79,7 +79,6 @@ def refused(task):
             {"assert": {"that": "'settings' in (result.results | default([result]))[0]"}}]
 
 
-@pytest.mark.release
 @both_versions
 def test_hosts_that_disagree_commit_nothing(nodes, tmp_path, programs):
     alpha, bravo, _ = nodes
@@ -108,7 +107,6 @@ def test_hosts_that_disagree_commit_nothing(nodes, tmp_path, programs):
     assert "priority 101" in bravo.do("config")
 
 
-@pytest.mark.release
 @both_versions
 def test_hosts_may_differ_where_nothing_is_overwritten(nodes, tmp_path, programs):
     alpha, bravo, charlie = nodes
@@ -174,7 +172,6 @@ def test_what_clashes(nodes):
     assert nodes[0].do("config") == before
 
 
-@pytest.mark.release
 @both_versions
 def test_a_group_is_built_through_a_bastion(nodes, tmp_path, programs):
     alpha, _, charlie = nodes
@@ -204,7 +201,6 @@ def test_a_group_is_built_through_a_bastion(nodes, tmp_path, programs):
     assert set(charlie.states()) == {"alpha", "bravo", "charlie"}
 
 
-@pytest.mark.release
 def test_rolling_runs_again_after_a_failed_deployment(daemon_factory, tmp_path, monkeypatch):
     """The service of web2 is down after its first deployment. That of web3 stays down."""
     def serve(number):

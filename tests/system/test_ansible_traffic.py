@@ -21,7 +21,6 @@ pytestmark = [pytest.mark.kernel,
                                  reason="ansible is not installed")]
 
 
-@pytest.mark.release  # In CI, test_ansible.py runs drain.yml, and the next test drains under load.
 def test_drain_yml_waits_for_the_connections(play, ipvs):
     with client(100000) as holder:
         address = ADDRESSES[holder.stdout.readline().strip()]
@@ -43,7 +42,6 @@ def test_drain_yml_waits_for_the_connections(play, ipvs):
     assert ipvs("-Sn").splitlines()[1:] == ["-a -t 192.0.2.80:80 -r 198.51.100.12:80 -m -w 1"]
 
 
-@pytest.mark.release
 def test_no_request_fails_during_a_rolling_change(play, ipvs, tmp_path):
     """The tasks stop a server. It starts some seconds after they have ended, as after a reboot."""
     block, = (each for each in manual.blocks("docs/ansible.md") if "patch.yml" in each.text)
@@ -63,7 +61,6 @@ def test_no_request_fails_during_a_rolling_change(play, ipvs, tmp_path):
     assert sorted(ipvs("-Sn").splitlines()) == table
 
 
-@pytest.mark.release
 def test_ansible_members_change_in_turn_and_no_request_fails(pair, tmp_path):
     """With the settings of docs/ansible.md, and connections that are too young for the sync."""
     alpha = pair[0]

@@ -63,12 +63,13 @@ def test_child(): pass
 def test_twin(): pass
 
 @mark.smoke
-@mark.release("firewalls")
+@mark.release
+@mark.needs("firewalls")
 @mark.kernel
 @mark.parametrize("step", "ab")
 def test_rare(step): pass
 """
-RARE = {"release-lab-test_one": ["test_rare[a]", "test_rare[b]"]}
+RARE = {"release-lab": ["test_rare[a]", "test_rare[b]"]}
 # Nobody waits for the program that dies, and the test notices nothing.
 CRASHING = """
 import pytest, shutil, signal, subprocess
@@ -135,12 +136,19 @@ def summarised(folder, ci):
     return done.stdout.splitlines()[-1], bool(done.returncode)
 
 
+def read_queues(plan):
+    """The full names of the tests in each queue."""
+    return {queue.name: [name for batch in sorted(queue.glob("*.batch"))
+                         for name in batch.read_text().splitlines()[1:]]
+            for queue in plan.glob("*")}
+
+
 def planned(folder, *options, tests=TIERS):
     """The tests in each queue."""
     (folder / "test_one.py").write_text(tests)
     pytest_in(folder, "--collect-only", "--plan=plan", *options)
-    return {file.parent.name: re.findall(r"::(\S+)", file.read_text())
-            for file in folder.glob("plan/*/batches")}
+    return {queue: [name.partition("::")[2] for name in names]
+            for queue, names in read_queues(folder / "plan").items()}
 
 
 @pytest.mark.parametrize("log, passes, recorded", [
@@ -256,10 +264,10 @@ def test_a_resumed_plan_has_the_tests_that_are_not_settled(tmp_path):
     (tmp_path / "earlier" / "0").write_text("".join(
         f"{word}\trelease-{place}/test_one.py::test_{name}\n" for word, place, name in (
             ("ok", "host", "new"), ("FAIL", "host", "wire"), ("report", "host", "engine"),
-            ("ok", "lab", "guest"), ("ok", "lab-test_one", "rare[a]"), ("ok", "host", "parser"),
+            ("ok", "lab", "guest"), ("ok", "lab", "rare[a]"), ("ok", "host", "parser"),
             ("ok", "host", "child"), ("ok", "solo", "twin"))))
     assert planned(tmp_path, "--word=test", "--results=earlier") == {
-        "release-host": ["test_wire"], **RARE}
+        "release-host": ["test_wire"], "release-lab": ["test_guest", *RARE["release-lab"]]}
 
 
 @pytest.mark.parametrize("lines, passed, failed", [
@@ -278,16 +286,16 @@ def test_the_tests_of_an_engine_move_to_the_other_debian_and_are_not_doubled(tmp
     (tmp_path / "test_snmp_x.py").write_text(tests)
     (tmp_path / "test_vrrp_x.py").write_text(
         tests + "pytestmark = pytest.mark.engine('keepalived')\n"
-        "@pytest.mark.both_debians\ndef test_b(): pass\n")
+        "@pytest.mark.both_debians\ndef test_b(): pass\n"
+        "@pytest.mark.needs('ipmi')\ndef test_c(): pass\n")
     pytest_in(tmp_path, "--collect-only", "--plan=plan", "--engines-on=trixie")
-    assert {file.parent.name: file.read_text().split() for file in tmp_path.glob("plan/*/*")} == {
+    assert read_queues(tmp_path / "plan") == {
         "trixie-host": ["test_vrrp_x.py::test_a"],
-        "release-host": ["test_snmp_x.py::test_a", "test_vrrp_x.py::test_b"]}
+        "release-host": ["test_vrrp_x.py::test_b", "test_vrrp_x.py::test_c",
+                         "test_snmp_x.py::test_a"]}
     assert (tmp_path / "plan.both-debians").exists()
     pytest_in(tmp_path, "--collect-only", "--plan=rest", "--engines")
-    pytest_in(tmp_path, "--collect-only", "--plan=other", "--without-engines")
-    assert (tmp_path / "other/release-host/batches").read_text() == "test_snmp_x.py::test_a\n"
-    assert (tmp_path / "rest/release-host/batches").read_text() == "test_vrrp_x.py::test_a\n"
+    assert read_queues(tmp_path / "rest") == {"release-host": ["test_vrrp_x.py::test_a"]}
 
 
 def test_each_engine_has_tests_for_debian_13():
@@ -326,10 +334,18 @@ def test_passed_tests_are_counted_by_engine_and_release():
             ("pacemaker", "bookworm"): 1, ("Heartbeat", "trixie"): 2}
 
 
-def test_runs_of_one_queue_take_each_test_once(tmp_path):
+def test_a_run_takes_only_the_tests_of_its_batch(tmp_path):
     (tmp_path / "test_one.py").write_text("def test_a(): pass\ndef test_b(): pass\n")
     (tmp_path / "queue").mkdir()
-    (tmp_path / "queue" / "batches").write_text("test_one.py::test_b\ttest_one.py::test_gone\n")
-    assert {(word, name) for word, name, *_ in pytest_in(tmp_path, "--queue=queue")
+    (tmp_path / "queue/0.batch").write_text("name\ntest_one.py::test_b\ntest_one.py::test_gone\n")
+    assert {(word, name) for word, name, *_ in pytest_in(tmp_path, "--batch=queue/0.batch")
             if word in ("ok", "FAIL")} == {("ok", "queue/test_one.py::test_b")}
-    assert pytest_in(tmp_path, "--queue=queue") == []
+
+
+def test_a_test_that_boots_guests_is_a_batch_unless_it_shares_a_fixture(tmp_path):
+    guests = "@pytest.mark.guests\n@pytest.mark.parametrize('n', 'ab')\n"
+    planned(tmp_path, tests=f"{NEIGHBOURS}{guests}def test_own(n): pass\n"
+                            f"{guests}def test_boot(agent, n): pass\n")
+    assert {batch.read_text().split()[0] for batch in tmp_path.glob("plan/*/*.batch")} == {
+        "test_one.py", "test_one.py::test_own[a]", "test_one.py::test_own[b]",
+        "test_one.py::test_boot"}

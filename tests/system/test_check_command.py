@@ -26,6 +26,12 @@ check first true
 check second true
 summarise
 """
+GUESTS = """import os, pytest
+@pytest.mark.guests
+@pytest.mark.parametrize("name", ["busy", "other"])
+def test_it(name):
+    os.system(f"echo {name} >>log; sleep 2; echo {name} >>log")
+"""
 IN_A_CONTAINER = ["setpriv", "--inh-caps=-all", "--bounding-set=-sys_admin,-net_admin"]
 
 
@@ -46,7 +52,7 @@ def fixture_tree(tmp_path):
 
 @pytest.mark.parametrize("arguments, status", [
     ("--help", 0), ("long vrrp", 2), ("--coverage x", 2), ("--alone", 2), ("--lang", 2),
-    ("vrpr", 1)])
+    ("--turns 3/2", 2), ("--engines 0/2", 2), ("--turns x", 2), ("vrpr", 1)])
 def test_the_check_installs_nothing_for_wrong_arguments(tree, arguments, status):
     done = subprocess.run(["./check", *arguments.split()], cwd=tree / "tools", capture_output=True,
                           check=False, timeout=60)
@@ -115,10 +121,53 @@ def test_a_skipped_unit_test_fails_in_ci(tree):
     assert done.returncode == 1 and "unit::needs_root: CI skips nothing" in done.stdout
 
 
-def test_a_container_gets_a_plan_and_the_reason_of_each_skip(tree):
+def add_tests(tree, **files):
     shutil.copytree(SOURCE / "tests/system", tree / "tests/system", dirs_exist_ok=True,
-                    ignore=shutil.ignore_patterns("test_*"))
-    (tree / "tests/system/test_one.py").write_text("def test_one(): pass\n")
+                    ignore=shutil.ignore_patterns("test_*", "kit", "scenes", "*_guests.*"))
+    for name, text in files.items():
+        (tree / f"tests/system/{name}.py").write_text(text)
+
+
+@pytest.mark.crashes("noriad", signal.SIGSEGV)  # this run sees the crashes of the inner one
+@pytest.mark.parametrize("planted, reason", [
+    ("pass", None),
+    ("os.system(f'ulimit -c 0; cp /bin/sh {tmp_path}/noriad; {tmp_path}/noriad -c \"{SEGV}\"')",
+     "noriad has died by signal 11"),
+    ("pytest.skip('planted')", "CI skips nothing: planted"),
+    ("os._exit(0)", "it did not run")], ids=["nothing", "crash", "skip", "no result"])
+def test_ci_runs_each_due_batch_once_and_fails_on_a_planted_fault(tree, planted, reason):
+    """Two jobs share two batches. The third batch costs more than the budget, and is not due."""
+    add_tests(tree, test_one="import os, pytest\nSEGV = r'kill -11 \\$$'\n"
+                             f"def test_it(tmp_path): {planted}\n",
+              test_two="def test_it(): open('ran', 'a').write('once')\n",
+              test_dear="def test_it(): assert False\n")
+    (tree / "tests/system/costs").write_text(
+        "1 1 1 test_one.py\n1 1 1 test_two.py\n99999 1 1 test_dear.py\n")
+    script = """git init -q
+                git -c user.name=t -c user.email=t@noria.invalid commit -qm t --allow-empty
+                mode=long work=$PWD/build/check-long && source tests/check/jobs
+                selection=(--batches=due) && plan && start_system_tests; wait; summarise"""
+    done = subprocess.run(["bash", "-c", script], cwd=tree, capture_output=True, text=True,
+                          check=False, timeout=120, env={**os.environ, "CI": "true"})
+    assert done.returncode == bool(reason), done.stdout
+    assert not reason or f"test_one.py::test_it: {reason}" in done.stdout
+    assert "not run, since share 1 of 12 was due (FILE:CASES)\ndear:1\n" in done.stdout
+    assert (tree / "ran").read_text() == "once"
+
+
+def test_no_guest_runs_beside_a_batch_with_busy_guests(tree):
+    add_tests(tree, test_one=GUESTS)
+    (tree / "tests/system/costs").write_text(
+        "999 1 1 test_one.py::test_it[busy]\n1 1 1 test_one.py::test_it[other]\n")
+    script = """mode=long work=$PWD/build/check-long && source tests/check/jobs
+                plan && start_system_tests; wait; summarise"""
+    subprocess.run(["bash", "-c", script], cwd=tree, check=True, timeout=120)
+    first, second, *_ = (tree / "log").read_text().split()
+    assert first == second
+
+
+def test_a_container_gets_a_plan_and_the_reason_of_each_skip(tree):
+    add_tests(tree, test_one="def test_one(): pass\n")
     script = """mode=smoke work=$PWD/build/check-smoke no_namespaces=$(tests/lab/namespaces)
                 source tests/check/jobs && plan && summarise"""
     done = subprocess.run([*IN_A_CONTAINER, "bash", "-c", script], cwd=tree, capture_output=True,

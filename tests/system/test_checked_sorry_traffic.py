@@ -104,7 +104,6 @@ def read_verdict(daemon):
         return Verdict(session)
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("method", ["nat", "dr"])
 def test_checked_sorry_servers_serve_while_they_are_up(webs, daemon, method):
     first, _, main = webs
@@ -133,7 +132,6 @@ def test_checked_sorry_servers_serve_while_they_are_up(webs, daemon, method):
         wait_until_well(session)
 
 
-@pytest.mark.release
 def test_checked_sorry_servers_keep_their_connections_at_the_return(webs, daemon, ipvs):
     def count_open():
         return sum(int(line.split()[4]) for line in ipvs("-Ln").splitlines()[4:])
@@ -168,7 +166,6 @@ def test_checked_sorry_servers_that_are_down_evict_no_real_server(webs, daemon):
     assert diagnosis.status == 1 and "gets no clients while the quorum is lost" in diagnosis.out
 
 
-@pytest.mark.release
 def test_a_sorry_server_without_checks_follows_the_drain_of_its_real_server(webs, daemon):
     """The recipe of the manual for failing open."""
     pool, settings = real(FIRST, 80) + real(SECOND, 80), "<on-failure>inhibit</on-failure>"
@@ -224,7 +221,6 @@ def test_checked_sorry_servers_with_ipv6_udp_and_mh(daemon):
     serve(main)
 
 
-@pytest.mark.release
 def test_checked_sorry_servers_still_fail_open(webs, daemon):
     """The recipe of the manual keeps the clients if a wrong check fails on all servers."""
     pool = real(FIRST, 80) + real(SECOND, 80)
@@ -240,7 +236,6 @@ def test_checked_sorry_servers_still_fail_open(webs, daemon):
     assert set(traffic.replies) == {"web1", "web2"}
 
 
-@pytest.mark.release
 def test_checked_sorry_server_follows_the_drain_of_its_host(webs, daemon):
     webs[2].end()
     configure(daemon, HTTP)
@@ -325,7 +320,6 @@ def test_checked_sorry_warns_before_clients_get_to_a_dead_one(webs, daemon):
     assert "no working sorry server" in do(daemon, f"drain --host {SECOND} --force")
 
 
-@pytest.mark.release
 def test_checked_sorry_server_is_checked_through_the_virtual_address(webs, daemon):
     own = health(check("way", "<tcp/>", "<via>virtual-address</via>"))
     configure(daemon, HTTP, "dr", first=own)

@@ -36,7 +36,6 @@ def follow(daemon, found):
     follow_advice(line["what-to-do"], daemon)
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("own, of_real, address, found", [
     ("<enabled>false</enabled>", "", VIRTUAL, "the virtual server is not enabled"),
     ("", "<enabled>false</enabled>", VIRTUAL, "is not enabled"),

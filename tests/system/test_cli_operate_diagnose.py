@@ -97,7 +97,6 @@ def test_cli_diagnoses_nothing_that_is_not_there(daemon):
         assert (done.status, done.out) == (3, "") and said in done.err
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_cli_diagnoses_the_way_of_packets(daemon_factory, network):
     """Real traffic by nat: first all is well, then replies do not find back."""

@@ -52,7 +52,6 @@ def priority(daemon):
     return get(daemon, "vrrp/instance/order/priority")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("kind, parameters", [
     ("virtual-server", ["name=web"]), ("vrrp", ["instance=web", "priority=200"])])
 def test_the_cluster_agents_pass_the_tests_of_ocf(agents, daemon, kind, parameters):
@@ -208,7 +207,6 @@ def fixture_cluster(tmp_path):
         yield cluster
 
 
-@pytest.mark.release
 def test_a_cluster_of_pacemaker_owns_what_noria_does(agents, cluster, daemon_factory):
     daemons = []
     for node in cluster.nodes:

@@ -257,11 +257,9 @@ def test_a_timed_stop_ends_though_a_trial_has_taken_it_from_the_cluster(agent):
 
 
 @pytest.mark.parametrize("release", [
-    "2026-12-25.cluster", "2026-12-26.cluster", "2026-12-29.cluster", "2027-01-05.cluster",
-    "2027-01-09.cluster",
-    *(pytest.param(f"{date}.cluster", marks=pytest.mark.release)  # these add no format
-      for date in ("2026-12-31", "2027-01-02", "2027-01-03", "2027-01-04"))])
-@pytest.mark.smoke
+    *(pytest.param(f"{date}.cluster", marks=pytest.mark.smoke)
+      for date in ("2026-12-25", "2026-12-26", "2026-12-29", "2027-01-05", "2027-01-09")),
+    *(f"{date}.cluster" for date in ("2026-12-31", "2027-01-02", "2027-01-03", "2027-01-04"))])
 def test_what_a_release_has_stored_of_the_cluster_is_taken_over(cluster, daemon_factory, release):
     """The older one has no file for its trial, and its timed stops look like those of others."""
     node, older = cluster.nodes[0], release == "2026-12-25.cluster"

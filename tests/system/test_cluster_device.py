@@ -33,7 +33,6 @@ class Server:
         self.process.wait()
 
 
-@pytest.mark.release
 @pytest.mark.skipif(not shutil.which("corosync-qnetd") or not shutil.which("corosync-qdevice"),
                     reason="corosync-qnetd or corosync-qdevice is not installed")
 def test_a_quorum_device_keeps_half_a_cluster_at_work(tmp_path, daemon_factory):

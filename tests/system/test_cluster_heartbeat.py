@@ -84,7 +84,6 @@ def test_a_link_of_heartbeat_that_is_cut_is_an_alarm(cluster, watcher):
     wait_for(lambda: ("link-down", "node-2") not in alarms(watcher), "the alarm to clear")
 
 
-@pytest.mark.release
 def test_files_of_heartbeat_that_differ_are_an_alarm(cluster, watcher, daemon_factory):
     """Each node's agent tells the other one's what it has."""
     second = cluster.nodes[1]

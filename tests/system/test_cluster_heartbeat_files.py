@@ -107,7 +107,6 @@ def test_a_cluster_of_heartbeat_is_brought_up_from_nothing(tmp_path, daemon_fact
         agents[0].stop()
 
 
-@pytest.mark.release
 def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, daemon_factory):
     def runs_on(node):
         files = node.run("ls", "/run")
@@ -144,7 +143,6 @@ def test_resources_start_and_move_although_heartbeat_loses_messages(tmp_path, da
             agent.stop()
 
 
-@pytest.mark.release
 def test_one_commit_does_not_split_a_cluster_of_heartbeat(tmp_path, daemon_factory):
     """The steps of each refusal work. The nodes have no systemd: Heartbeat is called itself."""
     def commit(agent, text):

@@ -93,7 +93,6 @@ def remove_node(cluster, agents):
     wait_for(lambda: not look(agents[0], "node", "node-2"), "pacemaker to forget the node")
 
 
-@pytest.mark.release
 def test_a_cluster_is_brought_up_from_nothing(tmp_path, daemon_factory):
     secure = (f"<totem><token>1000</token><key>{KEY}</key></totem>"
               "<quorum><two-node>true</two-node></quorum>")

@@ -62,7 +62,6 @@ def test_an_order_on_the_cluster_ends_at_its_time(agent):
     wait_for(lambda: not look(agent, "node", "node-2", "order"), "the end of the order")
 
 
-@pytest.mark.release
 def test_an_order_on_the_cluster_ends_when_the_cluster_is_back(cluster, agent):
     """Its time is over while pacemaker does not run, as after a node was off."""
     node = cluster.nodes[0]

@@ -57,7 +57,6 @@ def test_a_node_of_the_cluster_whose_links_are_all_cut_is_fenced(cluster, daemon
         alarms(here) | alarms(there)), "the alarms to clear")
 
 
-@pytest.mark.release
 def test_levels_of_fencing_of_the_cluster_are_tried_in_their_order(cluster, daemon_factory):
     """The first device fails, and with it alone the node cannot be fenced: it is unclean. The
     second one, of the next level, does it."""

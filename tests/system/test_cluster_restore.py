@@ -21,7 +21,6 @@ WHOLE = nodes(2, f"{PAIR}<option><name>stonith-enabled</name><value>false</value
                  "</resource>")
 
 
-@pytest.mark.release
 def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, daemon_factory):
     """With --force there is no commit, as in a device group. Both agents restart as they wait."""
     def restore(agent, node, *options):
@@ -59,7 +58,6 @@ def test_restores_build_a_cluster_and_leave_one_with_resources_alone(tmp_path, d
             agent.stop()
 
 
-@pytest.mark.release
 def test_restores_build_the_cluster_of_a_device_group(tmp_path):
     addresses = ["10.98.0.1", "10.98.0.2"]
     with (Cluster(tmp_path / "old", 2, start=False) as cluster,
@@ -77,7 +75,6 @@ def test_restores_build_the_cluster_of_a_device_group(tmp_path):
         wait_for(lambda: not drift(member), "the end of the drift")
 
 
-@pytest.mark.release
 def test_a_first_commit_ends_with_an_agent_and_can_be_repeated(tmp_path):
     """The dead agent leaves its node running, without a quorum."""
     def commit(member):
@@ -102,7 +99,6 @@ def test_a_first_commit_ends_with_an_agent_and_can_be_repeated(tmp_path):
         assert "cluster-quorum-lost" not in last.log()
 
 
-@pytest.mark.release
 def test_a_member_that_catches_up_gives_a_new_cluster_its_resources(tmp_path):
     """The last member of a first commit empties the CIB again if it misses the decision."""
     with (Cluster(tmp_path, 2, start=False) as cluster,

@@ -16,7 +16,6 @@ STEPS = {"pacemaker": ["create", "standby", "the death of the server", *END],
          "heartbeat": ["create", "standby", *END]}
 
 
-@pytest.mark.release  # it takes minutes, and on a busy machine many
 @pytest.mark.parametrize("engine", STEPS)
 def test_a_service_of_the_cluster_moves_and_is_mended(engine):
     signal.alarm(35 * 60)  # in place of the usual limit of a test

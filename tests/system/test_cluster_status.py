@@ -76,7 +76,6 @@ def fixture_alone(tmp_path, daemon_factory):
         yield cluster.nodes[0], agent
 
 
-@pytest.mark.release
 def test_the_verdict_on_a_healthy_pair_has_no_alarm(tmp_path, daemon_factory):
     """Through a start, commits, orders and moves."""
     cluster = Cluster(tmp_path, 2, start=False)
@@ -109,7 +108,6 @@ def test_the_verdict_on_a_healthy_pair_has_no_alarm(tmp_path, daemon_factory):
             assert alarms_so_far(agent) == []
 
 
-@pytest.mark.release
 def test_the_verdict_misses_a_primary_and_a_resource(alone):
     node, agent = alone
     node.run("cibadmin", "-C", "-o", "constraints", "-X",
@@ -125,7 +123,6 @@ def test_the_verdict_misses_a_primary_and_a_resource(alone):
     wait_until_well(agent)
 
 
-@pytest.mark.release
 def test_the_verdict_notices_each_daemon_that_hangs(alone):
     node, agent = alone
     for program in ("corosync", "pacemakerd", "pacemaker-based"):
@@ -160,7 +157,6 @@ def test_the_verdict_needs_crm_mon(alone):
     assert wait_until_well(agent) == {"cluster-standby", "cluster-stop"}
 
 
-@pytest.mark.release
 def test_the_verdict_needs_the_other_programs_of_pacemaker(alone):
     node, agent = alone
     with removed(node, "/usr/sbin/cibadmin"):
@@ -173,7 +169,6 @@ def test_the_verdict_needs_the_other_programs_of_pacemaker(alone):
         wait_for_fault(agent, "cluster-not-running")
 
 
-@pytest.mark.release
 def test_the_verdict_misses_a_cluster_that_does_not_run(alone):
     """Also after a start of the agent, as on a node that was fenced."""
     node, agent = alone
@@ -189,7 +184,6 @@ def test_the_verdict_misses_a_cluster_that_does_not_run(alone):
     wait_until_well(agent)
 
 
-@pytest.mark.release
 def test_the_verdict_follows_heartbeat(tmp_path, daemon_factory):
     cluster = HeartbeatCluster(tmp_path, start=False)
     with configured(cluster, daemon_factory, configuration()) as agents:

@@ -16,7 +16,7 @@ from health import HASTY, check, checked, wait_state
 from kit.notifications import Subscriber
 from netconf import real, wait_for
 
-pytestmark = [pytest.mark.release("virtual_machine"), pytest.mark.engine("pacemaker")]
+pytestmark = [pytest.mark.needs("virtual_machine"), pytest.mark.engine("pacemaker")]
 
 # The agent looks for the name on a line of its own, as 'virsh dumpxml' writes it.
 MACHINE = """<domain type="qemu">

@@ -22,7 +22,6 @@ def fixture_pool(tmp_path, ipvs):
         yield pool
 
 
-@pytest.mark.release
 def test_a_build_goes_on_while_a_node_dies(pool, tmp_path, daemon_factory):
     agent = daemon_factory(prefix=pool.head.prefix)
     with agent.session() as session:

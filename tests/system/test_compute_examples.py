@@ -50,6 +50,5 @@ def test_a_picture_is_made_in_strips(pool, tmp_path):
     assert picture.read_bytes()[-size:] == whole.read_bytes()[-size:]
 
 
-@pytest.mark.release
 def test_processes_on_several_nodes_simulate_heat(pool, tmp_path):
     assert run(pool, "simulation", tmp_path) == "3 processes, mean temperature 50.0\n"

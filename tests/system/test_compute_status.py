@@ -94,7 +94,6 @@ def test_the_verdict_needs_the_backup_controller(pool, agent):
     assert "head2" in wait_for_fault(agent, "compute-backup-missing").text
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("program", ["slurmctld", "munged", "slurmd"])
 def test_the_verdict_needs_each_daemon(pool, agent, program):
     machine, kinds = ((pool.nodes[0], ("compute-node-silent", "compute-node-down"))

@@ -171,7 +171,6 @@ def test_a_rotated_password_costs_no_client_above_a_floor(site):
     assert site.count_answers(6) == {WARM: 6}
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("last", [f"resume --tag {COLD}", "delete"])
 def test_a_disabled_server_keeps_its_connections_when_its_drain_ends(site, last):
     site.serve([COLD, WARM], "<scheduler>rr</scheduler>")

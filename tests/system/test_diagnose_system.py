@@ -45,7 +45,6 @@ def list_taken(agent):
             if any(line["result"] == "FAULT" for line in list_lines(agent, name, "DNAT"))]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("kind", [
     "nft", pytest.param("legacy", marks=[pytest.mark.kernel, pytest.mark.packet_filter])])
 def test_traffic_that_a_published_port_of_docker_takes_is_named(tmp_path, kind):
@@ -80,7 +79,6 @@ def test_traffic_that_a_nat_chain_of_nftables_takes_is_named(tmp_path):
         assert [line["result"] for line in list_lines(agent, "four", "DNAT")] == ["note"]
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.packet_filter  # for Linux 6.1, which lists slowly and has 4,096 buckets
 def test_traffic_of_a_large_table_is_listed_for_a_limited_time(tmp_path):

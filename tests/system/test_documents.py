@@ -41,7 +41,7 @@ def fixture_installation(tmp_path_factory):
 
 
 def marks_of(scene):
-    return [pytest.mark.release(*scene.packages)] if scene.slow else []
+    return [pytest.mark.needs(*scene.packages)] if scene.packages else []
 
 
 def play(scene, installation, folder):
@@ -166,7 +166,6 @@ def test_the_packages_get_the_enterprise_number_of_the_page():
 
 
 @pytest.mark.guests
-@pytest.mark.release
 def test_the_demonstration_of_the_manual_runs():
     """What tools/demo starts after it has built Noria."""
     done = subprocess.run(

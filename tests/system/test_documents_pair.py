@@ -96,7 +96,6 @@ def holds_vip(member):
     return bool(subprocess.check_output([*member.node.prefix, *SHOW_VIP.split()]))
 
 
-@pytest.mark.release
 @pytest.mark.skipif(not shutil.which("ansible-playbook"), reason="ansible is not installed")
 def test_a_pair_is_built_and_patched_by_netconf(site):
     reader, alpha, bravo = site

@@ -48,8 +48,7 @@ def test_a_drain_ends_when_its_time_is_over(daemon, ipvs):
         held.process.kill()
 
 
-@pytest.mark.parametrize("target", [("web", ONE),
-                                    pytest.param(("--host", ONE), marks=pytest.mark.release)])
+@pytest.mark.parametrize("target", [("web", ONE), ("--host", ONE)])
 def test_traffic_that_a_time_out_cuts_is_reported(daemon, target):
     with connection_to(ONE) as held:
         done = noria(daemon, "drain", *target, "--timeout", "1", "--wait")
@@ -188,7 +187,6 @@ def test_a_removed_server_can_be_forced_down(daemon, session, ipvs):
         held.process.kill()
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("order, content, weight", [("drain", "", 0),
                                                     ("override-weight", "<weight>3</weight>", 3)])
 def test_a_removed_server_keeps_its_order(daemon, session, ipvs, order, content, weight):
@@ -215,7 +213,6 @@ def test_a_removed_server_keeps_its_order(daemon, session, ipvs, order, content,
     wait_for(lambda: at(ipvs) == {TWO: 1}, "its end")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("unties", [False, True])
 def test_a_removed_server_gets_no_sticky_client(daemon, session, ipvs, unties):
     noria(daemon, *"set director main parameters expire-quiescent-template".split(),

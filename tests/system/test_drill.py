@@ -107,7 +107,6 @@ def test_a_failed_rollback_excuses_one_engine_while_its_alarm_stands():
     assert excuses.given == 1
 
 
-@pytest.mark.release
 @pytest.mark.guests
 def test_a_short_day_passes(tmp_path):
     done = drill("--seeds", "1", "--steps", "15", "--shrink", "0", "--logs", tmp_path,
@@ -119,7 +118,6 @@ def test_a_short_day_passes(tmp_path):
 
 
 @pytest.mark.guests
-@pytest.mark.release
 def test_a_short_day_of_directors_passes(tmp_path):
     done = drill("--scene", "directors", "--steps", "20", "--shrink", "0", "--logs", tmp_path,
                  "--without", "traffic-synchronise", "--without", "planned-",
@@ -129,7 +127,6 @@ def test_a_short_day_of_directors_passes(tmp_path):
 
 
 @pytest.mark.guests
-@pytest.mark.release
 def test_planned_moves_bring_no_volume_back_behind_a_port_that_does_not_forward(tmp_path):
     """The instance gives way to its volume's primary, and the take-back has to go on waiting."""
     (tmp_path / "steps").write_text("scene pair\nplanned-blocked-port how=take-back wait=0")
@@ -141,7 +138,6 @@ def test_planned_moves_bring_no_volume_back_behind_a_port_that_does_not_forward(
 
 
 @pytest.mark.guests
-@pytest.mark.release
 def test_a_short_day_of_nftables_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene limits
         limits-allow server=four value=stranded way=plain
@@ -153,7 +149,6 @@ def test_a_short_day_of_nftables_passes(tmp_path):
 
 
 @pytest.mark.guests
-@pytest.mark.release
 def test_a_short_day_of_ecmp_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene ecmp
         ecmp-drain name=alpha how=drain

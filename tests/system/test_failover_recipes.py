@@ -49,7 +49,6 @@ def follow_advice(node, what):
 BEGINS_AS_MASTER = "set vrrp instance web initial-state master\n"
 
 
-@pytest.mark.release
 def test_failover_advice_fits_the_instance(nodes):
     first, second = make_pair(nodes, REAL)
     commit(first, DAEMONS, BEGINS_AS_MASTER, "set vrrp instance web priority 255\n")
@@ -90,7 +89,6 @@ def kept_parameters(node):
         "sloppy_tcp", "sync_refresh_period", "sync_threshold"))).split()
 
 
-@pytest.mark.release
 def test_failover_keep_connections_stands_for_the_daemons_and_their_parameters(backup):
     node = backup
     commit(node, KEEPING)
@@ -170,7 +168,6 @@ def move_there_and_back(first, second, client):
         assert client.count() == client.count() == 8
 
 
-@pytest.mark.release
 def test_failover_keeps_connections_where_directors_are_real_servers(nodes, client):
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
     with serving(first.name), serving(second.name):
@@ -188,7 +185,6 @@ def test_failover_keeps_connections_where_directors_are_real_servers(nodes, clie
         assert client.count() == client.count() == 8
 
 
-@pytest.mark.release
 def test_failover_keeps_connections_where_directors_are_ends_of_tunnels(nodes, client):
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12", method="tun")
     for node in (first, second):
@@ -261,7 +257,6 @@ def test_failover_master_of_a_shared_address_is_no_backup(backup):
     wait_for_weights(backup, {11: 1, 12: 1})
 
 
-@pytest.mark.release
 def test_failover_backup_is_ready_only_with_its_service_in_the_kernel(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo):
         def ipvsadm(*words):
@@ -280,7 +275,6 @@ def test_failover_backup_is_ready_only_with_its_service_in_the_kernel(tmp_path):
         assert "The kernel's table lacks the virtual server" in bravo.noria().out
 
 
-@pytest.mark.release
 def test_failover_backup_serves_what_the_master_sends(nodes, client):
     """The backup alone has taken its own real server out, and a restart changes nothing."""
     first, second = make_pair(nodes, "10.9.0.11", "10.9.0.12")
@@ -298,7 +292,6 @@ def test_failover_backup_serves_what_the_master_sends(nodes, client):
         assert "no-real-server" in noria(second.daemon).out
 
 
-@pytest.mark.release
 def test_failover_takes_a_bound_address_without_a_gap(nodes):
     first, second = nodes(1, null=False), nodes(2, null=False)
     moved = "set vrrp instance web virtual-address 10.9.0.80/24\n"

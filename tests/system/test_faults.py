@@ -143,7 +143,6 @@ def test_kill_9_at_each_step(given, scenario):
         check(daemon, broken.possible)
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("scenario", [
     "commit", "confirmed", "taken-back",
     "fold"])
@@ -176,7 +175,6 @@ def opens_of_the_folder(daemon):
     return {("openat", number) for number, call in enumerate(opens, 1) if "O_DIRECTORY" in call}
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("fault", ["signal=KILL", "error=EIO"])
 def test_a_start_that_takes_a_trial_back_is_broken_off_at_each_step(given, fault, tmp_path):
     daemon, before = given

@@ -21,7 +21,7 @@ from kit.nodes import wait_until_whole
 from netconf import servers, stays, wait_for
 from nftables import TCP, V4, ip, nft, virtual
 
-pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.release("firewalls"),
+pytestmark = [pytest.mark.kernel, pytest.mark.nftables, pytest.mark.needs("firewalls"),
               pytest.mark.skipif(os.environ.get("LAB_KIND") != "qemu", reason="needs tools/lab -q"),
               pytest.mark.engine("nftables")]
 

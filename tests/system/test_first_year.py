@@ -13,7 +13,8 @@ from daemon import BUILD, SOURCE
 
 
 @pytest.mark.guests
-@pytest.mark.release("first_year")
+@pytest.mark.needs("first_year")
+@pytest.mark.release
 @pytest.mark.solo
 def test_each_recipe_survives_its_first_year(monkeypatch, capfd):
     signal.alarm(75 * 60)  # in place of the usual limit of a test

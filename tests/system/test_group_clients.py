@@ -57,7 +57,6 @@ def test_a_change_by_restconf_holds_on_all_members_of_the_group_or_on_none(pair)
     assert "On alpha: " in refusal and not any("member-value" in running(one) for one in pair)
 
 
-@pytest.mark.release
 @pytest.mark.skipif(not shutil.which("ansible-playbook"), reason="ansible is not installed")
 def test_a_playbook_holds_on_all_members_of_the_group_or_on_none(pair, tmp_path):
     alpha, bravo = pair

@@ -77,7 +77,6 @@ def test_a_group_patches_the_cib_once(members):
     assert not list((third.node.folder / "etc").iterdir()) and not third.node.pids("pacemaker")
 
 
-@pytest.mark.release
 def test_watched_slips_of_a_cluster(members):
     """A slow start is awaited. A failed start, and a device that ran before, are rolled back."""
     first, place = members[0], "set cluster resource slow"
@@ -177,7 +176,6 @@ def test_a_returning_member_of_a_group_does_not_repeat_commits_in_the_cib(member
     first.commit("delete cluster option batch-limit", "delete cluster resource tmp")
 
 
-@pytest.mark.release
 def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     first, second, _ = members
 
@@ -214,7 +212,6 @@ def test_a_member_of_a_group_in_maintenance_gets_no_resource(members):
     wait_for_online(first, second)
 
 
-@pytest.mark.release
 def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
     first, second, _ = members
 
@@ -247,7 +244,6 @@ def test_a_rule_refuses_a_maintenance_and_a_pin_only_warns(members):
                    for part in (f"location {name}-place", f"resource {name}")))
 
 
-@pytest.mark.release
 def test_a_standby_without_the_resource_agent_is_not_ready(members):
     first, second, _ = members
     agents = "/usr/lib/ocf/resource.d/pacemaker"
@@ -271,7 +267,6 @@ def test_a_standby_without_the_resource_agent_is_not_ready(members):
              pause=0.2)
 
 
-@pytest.mark.release
 def test_a_take_back_ends_only_when_a_returning_resource_runs(members):
     """pacemaker hides this start, so the resource seems stopped, as between two actions."""
     first, second, _ = members
@@ -298,7 +293,6 @@ def test_a_group_takes_a_confirmed_commit_back_in_the_cib(members):
     assert 'id="old"' in cib(first) and "tried" not in cib(first)
 
 
-@pytest.mark.release
 def test_one_commit_of_a_group_changes_the_key_of_a_cluster_that_stays_whole(members):
     first, second, _ = members
     before = ring(first)
@@ -341,7 +335,6 @@ def test_a_group_tells_of_a_key_that_it_could_not_take_back(members):
     assert "after-undo" in cib(second) and ring(first) == before
 
 
-@pytest.mark.release
 def test_a_member_of_a_group_whose_cluster_is_down_does_not_refuse(members):
     first, second, _ = members
     stop_cluster(second)
@@ -355,7 +348,6 @@ def test_a_member_of_a_group_whose_cluster_is_down_does_not_refuse(members):
     assert "meanwhile" in cib(second) and 'id="lost"' not in cib(second)
 
 
-@pytest.mark.release
 def test_a_member_of_a_group_catches_up_with_the_key_of_its_cluster(members):
     first, second, third = members
     stop_cluster(second)
@@ -369,7 +361,6 @@ def test_a_member_of_a_group_catches_up_with_the_key_of_its_cluster(members):
     assert (key_of(first), key_of(second)) == (8, 8)
 
 
-@pytest.mark.release
 def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
     first, second, third = members
     assert "<ok/>" in edit(first, resource("stays"))
@@ -384,7 +375,6 @@ def test_a_member_of_a_group_becomes_a_node_and_stops_being_one(members):
     in_sync(*members)
 
 
-@pytest.mark.release
 def test_a_resource_may_go_to_a_node_outside_the_group(tmp_path):
     """pacemaker prefers the third node. The other member is ready, or later in maintenance."""
     web = '<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>'

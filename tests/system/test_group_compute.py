@@ -13,7 +13,6 @@ from netconf import stays, wait_for
 pytestmark = pytest.mark.engine("Slurm")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("shared", [False, True], ids=["own files", "one file"])
 def test_one_commit_of_a_group_configures_both_controllers(tmp_path, shared):
     with Pool(tmp_path / "pool", nodes=1, heads=2) as pool:
@@ -64,7 +63,6 @@ def test_a_member_of_a_group_in_maintenance_gets_no_job(tmp_path):
             wait_for(lambda: pool.job_state(job) == "RUNNING n1", "the job to run")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("returns", [2, 1], ids=["returns always", "returns after silence"])
 def test_a_node_that_is_down_gets_no_job_when_it_returns_in_a_maintenance(tmp_path, returns):
     settings = SETTINGS.replace("ReturnToService=2", f"ReturnToService={returns}")
@@ -103,7 +101,6 @@ def await_remaining(member, text):
     wait_for(is_named, f"the maintenance to wait for {text}")
 
 
-@pytest.mark.release
 def test_the_controller_says_when_a_member_is_drained(tmp_path):
     """Slurm knows the member n1 only by its address. The head is no compute node."""
     with Pool(tmp_path / "pool", nodes=1) as pool:

@@ -138,7 +138,6 @@ def test_a_person_decides_only_the_conflicts_of_a_group_that_were_shown(pair):
     alpha.commit("delete null item seen", "delete null item late")
 
 
-@pytest.mark.release
 def test_long_lists_of_a_group_leave_nothing_out(group_factory):
     def many(name, value):
         return "".join(item(f"{name}{number}", f"<value>{value}</value>") for number in range(1010))

@@ -75,7 +75,6 @@ def test_group_member_that_was_removed_unawares_is_told_to_leave(group_factory):
     assert "is in the group" in follow(bravo, refusal(bravo, "group", "leave"))
 
 
-@pytest.mark.release
 def test_group_member_from_before_a_join_meets_the_others(group_factory, tmp_path):
     alpha, bravo = group_factory(2)
     bravo.stop()

@@ -131,7 +131,6 @@ def assert_undone(member, *words):
     assert done.status and "does not start on" in " ".join((done.out + done.err).split()), done
 
 
-@pytest.mark.release
 def test_a_move_is_undone_if_heartbeat_cannot_start_the_group(members):
     first, second = members
     await_rest(members)
@@ -176,7 +175,6 @@ def test_a_resource_of_heartbeat_that_dies_after_a_quiet_time_is_soon_critical(m
     await_rest(members)
 
 
-@pytest.mark.release
 def test_a_group_of_a_killed_heartbeat_that_runs_on_both_nodes_is_critical(members):
     def is_critical(member):
         return "runs on several nodes" in " ".join(member.noria("alarms").out.split())

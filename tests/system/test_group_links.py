@@ -121,9 +121,8 @@ def interrupt(origin, victim, words, sign):
 
 
 @pytest.mark.parametrize("victim, sign", [
-    ("origin", "was"), pytest.param("other", "was", marks=pytest.mark.release),
-    pytest.param("origin", "is tested before it is", marks=pytest.mark.release),
-    pytest.param("other", "is tested before it is", marks=pytest.mark.release)])
+    ("origin", "was"), ("other", "was"),
+    ("origin", "is tested before it is"), ("other", "is tested before it is")])
 def test_members_meet_again_after_a_crash(pair, victim, sign):
     origin, other = pair
     member = origin if victim == "origin" else other
@@ -154,7 +153,6 @@ def test_a_member_that_has_not_stored_a_change_takes_it_when_it_returns(pair):
         agree((alpha, bravo.start()), expected)
 
 
-@pytest.mark.release
 def test_a_bad_mtu_a_taken_port_and_a_hung_member_change_nothing(pair):
     alpha, bravo = pair
     alpha.node.ip("link set eth1 mtu 9000")
@@ -172,7 +170,6 @@ def test_a_bad_mtu_a_taken_port_and_a_hung_member_change_nothing(pair):
     agree(pair, {0: FIRST})
 
 
-@pytest.mark.release
 def test_a_node_joins_a_group_whose_links_have_a_gap(group_factory):
     members = alpha, bravo, charlie = group_factory(3, joined=False, links=2)
     alpha.invite()

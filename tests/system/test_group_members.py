@@ -216,7 +216,6 @@ def test_group_over_ipv6(group_factory):
     assert alpha.status().findtext("member[name='bravo']/link/address") == "2001:db8::2"
 
 
-@pytest.mark.release
 def test_group_join_asks_only_if_there_is_something_to_approve(group_factory):
     alpha, bravo = group_factory(2, joined=False)
     web = "virtual-server web address 203.0.113.1 port 80"

@@ -215,7 +215,6 @@ def test_a_node_joins_a_group_and_leaves_it_with_what_it_has(group_factory):
     assert "<ok/>" in edit(bravo, item("alone")) and "alone" not in items(alpha)
 
 
-@pytest.mark.release
 def test_one_of_three_members_of_a_group_commits_only_alone(group_factory):
     alpha, bravo, charlie = group_factory(3)
     in_sync(alpha, bravo, charlie)
@@ -249,7 +248,6 @@ def test_a_join_is_refused_before_the_group_lists_a_node_whose_engine_would_refu
     assert bravo.states() == {"alpha": "level", "bravo": "level"}
 
 
-@pytest.mark.release
 def test_a_replaced_member_of_a_group_inherits_its_values_and_an_old_backup_keeps_the_key(
         group_factory, tmp_path):
     alpha, bravo, charlie = group_factory(3)

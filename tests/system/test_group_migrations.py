@@ -73,7 +73,6 @@ def list_restarted(error, folder):
     return started
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("move", [by_command, by_collection])
 def test_a_maintenance_names_each_restarted_machine(pair, move):
     first, second, folder = pair
@@ -91,7 +90,6 @@ def test_a_maintenance_names_each_restarted_machine(pair, move):
         assert shown.status == 1 and re.search("resource (mail|wiki) cleanup", shown.out), shown
 
 
-@pytest.mark.release
 def test_a_second_failure_is_named_again_and_a_disk_restarts_its_machine(pair):
     first, _, folder = pair
     (folder / "wiki-disk.migrate_to").write_text(FAILS)

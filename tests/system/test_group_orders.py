@@ -275,7 +275,6 @@ def test_group_drain_outlasts_a_conflict_and_ends_alike_on_both(group_factory):
     agree(pair, {})
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("renamer, merges", [(0, False), (0, True), (1, True)])
 def test_group_orders_outlast_a_rename_on_the_other_side(group_factory, renamer, merges):
     pair = group_factory(2, configuration=WEB)

@@ -145,15 +145,8 @@ SITUATIONS = [patch_both, both_at_once, taker_fails_during_the_drain, taker_dies
               connections_outlast_the_timeout, only_real_server_is_on_the_member]
 
 
-def choose_marks(situation, client):
-    """CI plays each situation by NETCONF, and the first three by all clients."""
-    if client == "netconf":
-        return [pytest.mark.sanitized]
-    return [] if situation in SITUATIONS[:3] else [pytest.mark.release]
-
-
 @pytest.mark.parametrize("situation, client", [
-    pytest.param(situation, client, marks=choose_marks(situation, client))
+    pytest.param(situation, client, marks=pytest.mark.sanitized if client == "netconf" else ())
     for situation in SITUATIONS for client in CLIENTS])
 def test_planned_moves(pair, situation, client):
     if client == "restconf":

@@ -238,7 +238,6 @@ def test_group_merge_is_valid_with_the_values_of_a_member_that_is_away(members):
     in_sync(alpha, bravo, charlie.start())
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("state", ["held", "conflict"])
 def test_group_advice_helps_a_member_that_returns_and_refuses_a_merge(members, state):
     alpha, bravo, charlie = members

@@ -1,6 +1,6 @@
 """A pair of directors is upgraded member by member, under commits and traffic.
 
-The last release runs on Debian 12, and this tree on Debian 13. The release tier has other mixtures.
+The last release runs on Debian 12, and this tree on Debian 13. Other tests have other mixtures.
 An earlier release is built from git's history, unless NORIA_EARLIER names a tree with its build.
 """
 
@@ -11,7 +11,7 @@ from group_sync import edit, in_sync, item, items, server, sync_status
 from kit.group_orders import agree
 from kit.nodes import ADDRESS
 from kit.pairs import instance
-from kit.upgrades import (BOTH, LAST, OWN_SYSTEM, RARE, THIS_TREE,  # noqa: F401 (a fixture)
+from kit.upgrades import (BOTH, LAST, OWN_SYSTEM, THIS_TREE,  # noqa: F401 (a fixture)
                           fixture_pair, history, install, meanwhile, request_until)
 from netconf import SERVERS, stays, wait_for
 
@@ -78,7 +78,6 @@ def work_together(new, old):
         assert "value old" in new.do("config", "null", "item", way[0])
 
 
-@RARE
 @pytest.mark.parametrize("release, before", [pytest.param(LAST, OWN_SYSTEM, id=LAST)])
 def test_group_upgrade_has_the_release_obey_the_drain_of_a_maintenance(pair):
     new, old = pair
@@ -120,7 +119,6 @@ def add_server(member, host):
 
 
 @BOTH
-@RARE
 @pytest.mark.parametrize("first", ["leader", "follower"])
 @pytest.mark.parametrize("release, before, after", [
     pytest.param(LAST, DEBIAN_12, DEBIAN_13, id="last_on_12_to_13"),

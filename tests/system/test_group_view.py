@@ -166,7 +166,6 @@ def test_group_member_that_is_away_is_an_alarm_whose_advice_works(group_factory)
     assert "noria group remove bravo" in bravo.start().do("group", "leave")
 
 
-@pytest.mark.release
 def test_group_tells_of_a_clock_that_is_off(group_factory):
     alpha, bravo = group_factory(2)
     library, = pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
@@ -222,7 +221,6 @@ def test_group_hands_addresses_over_and_sees_two_masters(directors):
     no_alarm(alpha, "group-two-masters")
 
 
-@pytest.mark.release
 def test_group_member_that_reaches_only_some_stays_out(group_factory):
     alpha, bravo, charlie = group_factory(3)
     for member in (alpha, bravo, charlie):
@@ -241,7 +239,6 @@ def test_group_member_that_reaches_only_some_stays_out(group_factory):
     wait_until_whole(bravo, other)
 
 
-@pytest.mark.release
 def test_group_advises_a_longer_failure_timeout_for_a_ring_that_breaks(group_factory):
     alpha, bravo = group_factory(2)
 

@@ -58,7 +58,6 @@ def measure_sync_groups(folder, _shape, length):
         daemon.stop()
 
 
-@pytest.mark.release
 @pytest.mark.skipif(SANITIZED, reason="the times are the sanitizer's")
 @pytest.mark.parametrize("shape", ["checked real servers", "allowed clients", "virtual servers",
                                    "sync groups"])

@@ -114,7 +114,6 @@ def test_mh_chooses_alike_after_each_history(network, ipvs, daemon):
     expect_equal_choices("a new weight during a pause")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("scheduler", ["dh", "lblc", "lblcr"])
 def test_hashing_of_the_destination_passes_over_a_real_server(network, ipvs, daemon, session,
                                                               scheduler):

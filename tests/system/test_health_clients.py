@@ -57,7 +57,6 @@ def change_password(pair):
         pair.restart()
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("kind", [each for each in ROWS if each != "dns"])
 def test_certificates_and_passwords(session, pair, kind):
     assert_a_quiet_log(pair)

@@ -61,7 +61,6 @@ def test_a_root_counts_unless_it_is_unused_or_replaced(session, site):
     assert len(wait_state(session, site, "up")["changes"]) == 1
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("name, words", [("server", "sees"), ("client", "certificate-file")])
 def test_an_intermediate_counts_unless_it_is_unused_or_replaced(session, site, name, words):
     tls = site.tls
@@ -89,9 +88,7 @@ def test_a_server_that_asks_for_no_certificate_is_still_checked(session, site):
     wait_state(session, site, "down")
 
 
-@pytest.mark.parametrize("kind", ["https", *(
-    pytest.param(each, marks=pytest.mark.release)
-    for each in ROWS if each not in ("https", "dns"))])
+@pytest.mark.parametrize("kind", [each for each in ROWS if each != "dns"])
 def test_the_root_and_the_own_certificate_of_each_type(session, kind):
     with real_servers.running(getattr(real_servers, ROWS[kind][0])) as server:
         pair = CheckAndClient(session, kind, server)

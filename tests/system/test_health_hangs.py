@@ -190,7 +190,6 @@ def test_each_type_of_the_registry_has_a_row():
     assert set(TYPES) == {*STREAMS, *DATAGRAMS, *PORTLESS}
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("kind", [each for each in TYPES if each in STREAMS])
 @own_daemon
 def test_a_fault_at_any_stage_fails_only_its_own_check(daemon, session, kind):

@@ -176,8 +176,7 @@ SLOW_ROWS = {
 }
 
 
-@pytest.mark.parametrize("row", [
-    *QUICK_ROWS, *(pytest.param(row, marks=pytest.mark.release) for row in SLOW_ROWS)])
+@pytest.mark.parametrize("row", [*QUICK_ROWS, *SLOW_ROWS])
 def test_harmless_checks(director, request, row):
     play, *arguments = (QUICK_ROWS | SLOW_ROWS)[row]
     play(director, request.getfixturevalue, *arguments)

@@ -37,7 +37,6 @@ def wait_down(session, server, name, words):
     wait_state(session, server, "down", name)
 
 
-@pytest.mark.release
 def test_postgresql_follows_a_promotion(daemon, session):
     with databases.running_postgresql() as server:
         assert psql(server, "CREATE USER probe PASSWORD 'secret'")
@@ -53,7 +52,7 @@ def test_postgresql_follows_a_promotion(daemon, session):
         wait_down(session, server, "replica", "no row")
 
 
-@pytest.mark.release("patroni")
+@pytest.mark.needs("patroni")
 def test_patroni_passes_while_it_leads(daemon, session):
     with running(databases.patroni) as server:
         database = types.SimpleNamespace(address=server.address, port=server.second)

@@ -276,7 +276,6 @@ def fixture_nginx(webs, tmp_path):
     server.end()
 
 
-@pytest.mark.release
 def test_wrong_and_slow_answers_and_bad_certificates(nginx, webs, session, ipvs):
     page = check("page", "<https><verify>true</verify><server-name>mail.example</server-name>"
                  f"<ca-file>{nginx.authority}</ca-file><low-speed-limit>20000</low-speed-limit>"

@@ -11,8 +11,7 @@ from health import check, health, status
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import real, server, servers, stays, wait_for
 
-# They wait for a minute each.
-pytestmark = [pytest.mark.kernel, pytest.mark.release]
+pytestmark = pytest.mark.kernel
 
 FAR = "198.51.100.11"
 COUNT = 8  # a machine tells of six at once, then of one a second

@@ -90,7 +90,6 @@ def checks(session):
     return found
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("fault, version", [
     pytest.param(fault, version, marks=[pytest.mark.packet_filter] if fault in FILTERS else [])
     for number, fault in enumerate(FAULTS) for version in SERVERS

@@ -299,7 +299,6 @@ def test_the_manual_page_of_ldirectord_is_read():
     assert set(LD_VALUES) - set(OF_LDIRECTORD) == {"schedflags", "load"}  # not in the page
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("where", ["all", "virtual"])
 def test_no_keyword_of_ldirectord_is_dropped(where):
     wrong = []

@@ -259,10 +259,9 @@ def ldirectord(rows, _folder):
             "sh", "-c", 'ldirectord -d "$0" start']
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("program, make_rows", [
     (keepalived, keepalived_rows), (ldirectord, ldirectord_rows),
-    pytest.param(ldirectord, ldirectord_login_rows, marks=pytest.mark.release("ldirectord_sql"))])
+    pytest.param(ldirectord, ldirectord_login_rows, marks=pytest.mark.needs("ldirectord_sql"))])
 def test_imported_checks_give_the_old_result(ipvs, daemon_factory, farm, program, make_rows):
     rows = dict(enumerate(make_rows(farm), 1))
     head, sections, command = program(rows, farm.folder)

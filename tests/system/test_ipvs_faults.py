@@ -65,7 +65,6 @@ def test_another_backend_fails_in_a_bulk_commit(ipvs, daemon_factory, step):
 CUTS = [("recvmmsg", "ENOBUFS", number) for number in (1, 2, 3, 5)] + [("recvmmsg", "EBADF", 4)]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("call,error,number", CUTS)
 def test_a_socket_that_fails_loses_nothing(ipvs, daemon_factory, call, error, number):
     daemon = daemon_factory()
@@ -109,7 +108,6 @@ def test_a_way_that_is_cut_for_good_while_the_agent_comes_up_is_told(ipvs, daemo
     assert len(table(ipvs)) == 1
 
 
-@pytest.mark.release
 def test_a_commit_that_was_cut_off_leaves_no_service(ipvs, netns, daemon_factory):
     """The agent is killed when the kernel has the change, and nobody was told that it is stored."""
     blue = netns("cutoff")

@@ -61,7 +61,6 @@ def test_verdict_needs_a_routing_daemon_for_an_offer(session, tmp_path):
         wait_until_well(session)
 
 
-@pytest.mark.release
 def test_verdict_only_warns_if_it_has_never_seen_a_routing_daemon(session):
     """One that the agent does not know may announce the route."""
     session.set(offered())

@@ -471,7 +471,6 @@ def comparable(column, rows):
     return rows
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.parametrize("configuration,edits,dead,may_differ", [
     (KEEPALIVED, (NORIA, TIMEOUTS), 2, MAY_DIFFER),

@@ -144,7 +144,6 @@ def test_requests_that_are_sent_ahead_are_all_answered(daemon, session):
         check_many_ahead(client.send_bytes, lambda count: [client.receive() for _ in range(count)])
 
 
-@pytest.mark.release
 def test_requests_that_are_sent_ahead_over_ssh_are_all_answered(distant, key):
     with distant.session() as session:
         session.set(MESSAGES_OF_64K)

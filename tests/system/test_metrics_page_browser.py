@@ -69,7 +69,6 @@ def fixture_url(session):
     return f"http://wall:{TOKEN}@127.0.0.1:{port}/"
 
 
-@pytest.mark.release
 def test_metrics_page_fits_and_can_be_read(browser, url):
     browser.console()
     for width in (390, 1280, 2560):
@@ -164,7 +163,6 @@ def test_metrics_page_says_that_its_login_has_ended(browser, url, daemon, user, 
     assert daemon.log().count("by HTTP failed") == failures and "late" not in browser.run(TEXT)
 
 
-@pytest.mark.release
 def test_metrics_page_shows_a_change_in_each_of_ten_tabs(browser, url, daemon):
     """Each tab notes when it has the change, since a look would bring the tab to the front."""
     first, tabs = browser.call("GET", "/window"), []

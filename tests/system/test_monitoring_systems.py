@@ -18,7 +18,7 @@ from netconf import wait_for
 from vrrp import instance, vrrp
 from zabbix import running, zabbix
 
-pytestmark = pytest.mark.release("monitoring_systems")
+pytestmark = pytest.mark.needs("monitoring_systems")
 
 CHECK_NOW = 6
 DISABLED = "<enabled>false</enabled>"

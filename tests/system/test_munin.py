@@ -158,7 +158,6 @@ def test_a_disabled_virtual_server_is_not_critical(ipvs, daemon_factory, tmp_pat
     assert fields["noria_virtual_active"] == {"vs_1_active.value": "U"}
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_a_master_draws_pictures(move_clock, ipvs, daemon_factory, tmp_path):
     """The guest's clock is put on, five minutes a round."""

@@ -120,7 +120,6 @@ def test_source_nat_brings_replies_back(session, network, family, protocol):
     counts(session, "web", oper_status="active", translated_connections=1, denied_packets=None)
 
 
-@pytest.mark.release
 def test_a_new_name_keeps_the_rules_and_their_connections(agent, session, network, kept):
     session.set(servers(virtual("web", nat=True, clients=[V4.stranded], most=50)))
     assert network.connect(V4.stranded, V4.virtual, keep=kept) == V4.director
@@ -306,7 +305,6 @@ def test_a_stateful_firewall_passes_replies_also_after_the_last_setting(session,
         nft("delete table inet own")
 
 
-@pytest.mark.release
 def test_diagnose_advises_source_nat_only_where_it_is_not_set(agent, session, network):
     def found_after_a_try(client, wanted):
         """The counters come late, and a client's kernel may send its first packet again."""
@@ -375,7 +373,6 @@ def test_what_others_change_is_repaired(agent, session, network, commands, words
     assert network.connect(V4.client, V4.virtual) is None
 
 
-@pytest.mark.release
 def test_drift_is_only_reported_if_the_director_says_so(agent, session, network):
     def mode(name):
         return directors(director("main", content=f"<reconciliation><mode>{name}</mode>"
@@ -440,7 +437,6 @@ def walk_rules(agent):
                           capture_output=True, text=True, check=True).stdout.split()
 
 
-@pytest.mark.release
 def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
     session.set(servers(virtual("web", **EVERYTHING)))
     assert network.connect(V4.client, V4.virtual) is None
@@ -454,7 +450,6 @@ def test_counters_are_shown_to_people_metrics_and_snmp(agent, session, network):
     assert walked[:2] + walked[3:] == ['"web"', "1", "0", "1", "0", "0", "0", "0"]
 
 
-@pytest.mark.release
 def test_a_flush_while_the_agent_is_down_is_drift_but_a_boot_is_not(agent, session, network):
     session.set(servers(virtual("web", nat=True)))
     notes = agent.run / "nftables"
@@ -471,7 +466,6 @@ def test_a_flush_while_the_agent_is_down_is_drift_but_a_boot_is_not(agent, sessi
                                 "net.ipv4.vs.conntrack was turned off (repaired)")
 
 
-@pytest.mark.release
 def test_connections_outlive_a_reload_and_the_last_source_nat(agent, session, network, kept):
     def both(**wanted):
         return servers(virtual("web", **wanted) + virtual("six", V6.virtual, **wanted))
@@ -560,7 +554,6 @@ def fixture_standby(netns, network):
     ip("link delete dev out\nlink delete dev in\nlink delete dev sync", "standby")
 
 
-@pytest.mark.release
 def test_connections_of_a_fixed_source_survive_a_fail_over(standby, session, network, kept):
     def sync(role):
         return f"<sync-daemon><{role}><interface>sync</interface></{role}></sync-daemon>"
@@ -694,7 +687,6 @@ def test_data_connections_of_a_persistent_port_21_get_its_settings(session, netw
     assert network.connect(V4.client, V4.virtual, 8080) == V4.client
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("family, request_line, reply", [
     (V4, b"PASV", b"227 Entering Passive Mode (192,0,2,11,8,0)"),
     (V6, b"EPSV", b"229 Entering Extended Passive Mode (|||2048|)")], ids=["ipv4", "ipv6"])
@@ -731,7 +723,6 @@ def expected(wanted, family, client):
             wanted["replies"] or 0)
 
 
-@pytest.mark.release
 def test_random_commits_leave_rules_that_outlive_the_agent(agent, session, network):
     dice, now = random.Random(1), {}
     for _ in range(40):

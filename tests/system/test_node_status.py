@@ -81,7 +81,6 @@ def fixture_node(webs, daemon_factory):
         yield SeenAgent(daemon, session)
 
 
-@pytest.mark.release
 def test_verdict_counts_what_keeps_clients_away(node, webs):
     webs[0].start()  # diagnose connects to it
     sh("ip addr del 192.0.2.80/32 dev lo; sysctl -qw net.ipv4.ip_forward=0")
@@ -199,7 +198,6 @@ def test_verdict_goes_by_the_forwarding_of_the_real_servers_interface(node, webs
     assert "FAULT" not in noria(node.daemon, "diagnose").out
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("others", [0, 100], ids=["few", "many"])
 def test_verdict_finds_a_real_server_without_a_route(node, others):
     """Of many addresses, one for each route or rule is looked up."""
@@ -234,7 +232,6 @@ def test_verdict_on_the_link_to_real_servers(node):
     assert "through to-client" in node.read("reason/text")[0]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("own, limit, others", [
     ("", "<upper-threshold>2</upper-threshold>", 0),
     ("", "<upper-threshold>2</upper-threshold>", 250),
@@ -272,7 +269,6 @@ def test_verdict_follows_replies_that_stop_coming(node, webs):
     wait_for(lambda: not node.kinds(), "its end, as no client comes", pause=0.5)
 
 
-@pytest.mark.release
 @pytest.mark.packet_filter
 def test_verdict_finds_a_firewall_that_lets_only_first_packets_of_dr_pass(node, webs):
     def is_told():

@@ -17,7 +17,6 @@ def weights_of_host(ipvs):
     return [line.split()[3] for line in ipvs("-ln").splitlines() if f"-> {HOST}:" in line]
 
 
-@pytest.mark.release
 def test_the_reply_to_an_order_on_many_servers_waits_for_the_last(ipvs, daemon_factory):
     """So many take several turns of the agent's loop, and the log tells of the last turn."""
     daemon = daemon_factory()

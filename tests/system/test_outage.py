@@ -3,8 +3,6 @@
 import re
 import time
 
-import pytest
-
 from cluster import Cluster, order
 from group_engines import group_on
 from kit.clusters import ADDRESSES, nodes, stop_cluster, wait_for_online
@@ -68,7 +66,6 @@ def test_an_outage_of_a_node_outside_a_group_is_critical(tmp_path):
         wait_until(bravo, "service-unserved", None, 5)
 
 
-@pytest.mark.release
 def test_an_outage_of_a_cluster_resource_has_one_clock(tmp_path):
     kind = "cluster-interrupted"
     with (Cluster(tmp_path, 2, start=False) as made,

@@ -339,7 +339,6 @@ def test_keepalived_stays_down_once_the_node_shuts_down(pair):
     bravo.keeps_serving()
 
 
-@pytest.mark.release
 def test_a_draining_member_that_goes_deaf_deposes_no_master(apart):
     alpha, bravo = apart
     alpha.commit(*WEB)

@@ -52,7 +52,6 @@ def test_a_master_that_lacks_an_address_is_no_proof(pair):
     alpha.comes_to_serve(SECOND)
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_a_move_warns_of_a_real_server_that_only_its_successor_finds_down(proxies):
     alpha, bravo = proxies
@@ -80,7 +79,6 @@ def separate_the_members(alpha, bravo):
 
 
 @pytest.mark.kernel
-@pytest.mark.release
 @pytest.mark.parametrize("fault", [cut_the_standby_off, separate_the_members])
 def test_the_gateway_stays_with_the_master_that_has_the_clients(gateways, fault):
     alpha, bravo = gateways
@@ -100,7 +98,6 @@ def test_the_gateway_stays_with_the_master_that_has_the_clients(gateways, fault)
 
 
 @pytest.mark.kernel
-@pytest.mark.release
 def test_the_old_member_serves_again_if_the_new_master_is_cut_off_in_a_drain(proxies):
     alpha, bravo = proxies
     with Client(alpha.switch, ADDRESS) as client:
@@ -117,7 +114,6 @@ def test_the_old_member_serves_again_if_the_new_master_is_cut_off_in_a_drain(pro
 
 
 @pytest.mark.kernel
-@pytest.mark.release
 def test_the_new_master_stays_if_the_old_member_is_cut_off_with_a_neighbour(proxies):
     alpha, bravo = proxies
     with Client(alpha.switch, ADDRESS) as client:

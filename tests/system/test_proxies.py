@@ -55,7 +55,6 @@ def wait_for_drains(members, *reasons):
              f"the drains {reasons}", pause=0.2)
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.parametrize("family", ["ipv4", "ipv6"])
 def test_proxies_are_patched_in_turn_without_a_loss(tmp_path, family):
@@ -107,7 +106,6 @@ def read_own_routes(member):
             int(member.node.run("sysctl", "-n", "net.ipv4.conf.all.accept_local")))
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.parametrize("family", ["ipv4", "ipv6"])
 def test_traffic_of_the_master_reaches_both_proxies_on_both_ports(tmp_path, family):
@@ -126,7 +124,6 @@ def test_traffic_of_the_master_reaches_both_proxies_on_both_ports(tmp_path, fami
         clear_tables(alpha, bravo)
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_traffic_outlives_a_maintenance_without_multicast_by_the_tunnel(tmp_path):
     def is_unheard():
@@ -173,7 +170,6 @@ out.sendto({struct.pack("!BBHBBH", 0, 51, 8 + len(entry), 1, 1, 0) + entry!r}, {
     return "198.18.0.0:1024" in describe_tables(receiver)
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo), contextlib.ExitStack() as stack:
@@ -197,7 +193,6 @@ def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp
         wait_for_drains((alpha, bravo))
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 def test_proxies_get_and_lose_what_direct_routing_needs(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo):

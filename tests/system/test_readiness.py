@@ -20,7 +20,6 @@ pytestmark = pytest.mark.engine("keepalived")
 TOKEN = "a-token-for-the-status-page"
 
 
-@pytest.mark.release
 def test_readiness_names_a_standby_whose_instance_is_disabled(pair):
     alpha, _ = pair
     alpha.commit("set --member bravo vrrp instance web enabled false")
@@ -102,7 +101,6 @@ def test_readiness_holds_preemption_back_and_somebody_serves(pair, grouped):
         wait_for(lambda: alpha.vrrp_state() == "master", "the last member", pause=0.2)
 
 
-@pytest.mark.release
 def test_readiness_is_tracked_only_by_the_setting(pair):
     alpha, bravo = pair
     alpha.stop_service()
@@ -124,7 +122,6 @@ def test_readiness_is_tracked_only_by_the_setting(pair):
     alpha.comes_to_serve()
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("grouped", [False, True])
 def test_readiness_covers_a_hung_agent_without_preemption(pair, grouped):
     alpha, bravo = pair
@@ -189,7 +186,6 @@ def test_readiness_leaves_one_holder_when_the_keepalived_of_the_master_hangs(pai
     assert "another program" not in alpha.log()
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("command", ["hand-over", "maintenance"])
 def test_readiness_keeps_a_member_out_through_commits_and_a_boot(pair, command):
     alpha, bravo = pair
@@ -304,7 +300,6 @@ def test_readiness_moves_nothing_for_a_fault_that_only_a_master_can_see(pair):
     stays(alpha.holds, "the master", 6, 0.3)
 
 
-@pytest.mark.release
 def test_readiness_refuses_a_planned_move_to_a_failed_script_with_a_weight(pair, tmp_path):
     alpha, bravo = pair
     flags = {member: tmp_path / f"up-{member.name}" for member in pair}
@@ -395,7 +390,6 @@ def test_take_back_is_not_refused_when_no_master_is_left(pair):
     wait_for(alpha.holds, "the address", pause=0.2)
 
 
-@pytest.mark.release
 def test_a_tracked_virtual_server_moves_the_address_with_its_quorum(pair):
     alpha, bravo = pair
     alpha.commit("set vrrp instance web track-virtual-server web weight -100")

@@ -62,7 +62,6 @@ def fixture_pair(site):
     return sorted(site.directors, key=lambda one: one is not holder)
 
 
-@pytest.mark.release
 def test_readiness_moves_a_bound_address_by_orders(site, pair):
     holder, other = pair
     assert "left to another member" in other.noria("diagnose", "web", COLUMNS="400").out
@@ -122,7 +121,6 @@ def test_readiness_leaves_a_bound_address_with_the_member_that_took_it_over(site
         assert max(losses) == 0
 
 
-@pytest.mark.release
 def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     holder, other = pair
     holder.do("configure", text=TRACK.format("true"))
@@ -140,7 +138,6 @@ def test_readiness_gives_a_bound_address_up_by_the_setting(site, pair):
     holder.do("configure", text=TRACK.format("false"))
 
 
-@pytest.mark.release
 def test_readiness_moves_a_bound_address_with_the_gateway_of_its_real_servers(site, pair):
     holder, other = pair
     for one in pair:
@@ -209,7 +206,6 @@ def test_a_route_that_starts_from_a_virtual_address_is_diagnosed(pair):
     assert f"checks of {REALS[0]} start from the virtual address" in out
 
 
-@pytest.mark.release
 def test_a_virtual_address_that_is_alone_in_its_subnet_is_diagnosed(site, pair):
     """The node has no other source for that subnet, until it follows the advice."""
     one, address = pair[0], "10.7.0.80"

@@ -38,7 +38,6 @@ def test_readiness_has_a_new_director_learn_the_connections_first(nodes, bridge,
         assert client.count() == client.count() == 8
 
 
-@pytest.mark.release
 def test_readiness_refuses_a_take_back_without_forwarding(gateways):
     alpha, bravo = gateways
     set_forwarding(alpha, 1)
@@ -88,7 +87,6 @@ def await_silence(member):
 OFTEN = "set director main reconciliation interval 1s"
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("method, status", [("nat", 2), ("dr", 1)])
 def test_traffic_decides_no_move_and_lifts_no_guard(gateways, method, status):
     alpha, bravo = gateways
@@ -110,7 +108,6 @@ def test_traffic_decides_no_move_and_lifts_no_guard(gateways, method, status):
         assert alpha.holds() and alpha.noria("status").status == status
 
 
-@pytest.mark.release
 def test_missing_replies_end_when_the_clients_go_to_another_member(gateways):
     """Alpha keeps another service, so bravo does not cover its whole director."""
     alpha, bravo = gateways
@@ -127,7 +124,6 @@ def test_missing_replies_end_when_the_clients_go_to_another_member(gateways):
     assert alpha.noria("status").status != 2
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("before, change, is_kept", [
     ("nat", "forwarding-method dr", False), ("dr", "forwarding-method nat", False),
     ("dr", "source-nat false", True)])
@@ -144,7 +140,6 @@ def test_a_watch_takes_a_guess_only_after_a_new_method(gateways, before, change,
             assert "no replies" in alpha.noria("servers").out
 
 
-@pytest.mark.release
 def test_readiness_says_which_connections_a_move_would_lose(gateways):
     """The multicast never passes. A standby that has heard its master once would not be ready."""
     alpha, bravo = gateways
@@ -171,7 +166,6 @@ def test_readiness_says_which_connections_a_move_would_lose(gateways):
         assert "may reset" not in alpha.do("group", "hand-over")
 
 
-@pytest.mark.release
 def test_slips_of_the_method_are_not_blamed_on_the_sync_daemons(gateways):
     alpha, bravo = gateways
     set_forwarding(alpha, 1)

@@ -69,7 +69,6 @@ def configure_bird(site, member, text):
     member.node.shell(f"birdc -s {site.folder}/{member.name}.ctl configure")
 
 
-@pytest.mark.release
 def test_readiness_lets_a_director_return_without_a_reset(site, directors):
     alpha, bravo = directors
     set_reachable(bravo, False)
@@ -121,7 +120,6 @@ def test_readiness_checks_anew_before_a_resumed_director_announces(site, directo
     alpha.do("configure", text="set virtual-server web health delay-loop 5\ncommit\n")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("old, new, found", [
     ("export all", "export none", "no neighbour gets the route"),
     ("{ neighbor", "{ disabled; neighbor", "no session is established")])
@@ -141,7 +139,6 @@ def test_readiness_needs_the_export_of_the_route(site, directors, old, new, foun
     configure_bird(site, bravo, recipe_of(bravo))
 
 
-@pytest.mark.release
 def test_readiness_warns_of_a_member_that_could_not_export(site, directors):
     alpha, bravo = directors
     bravo.do("drain", "--director")
@@ -164,7 +161,6 @@ def test_a_route_that_no_member_announces_is_an_outage(site, directors):
         wait_for_status(one, "well")
 
 
-@pytest.mark.release
 def test_an_address_that_no_member_announces_is_an_outage(site, directors):
     """The virtual server's other address keeps its route."""
     alpha, bravo = directors
@@ -211,7 +207,6 @@ def test_a_move_warns_that_it_takes_the_last_route_of_a_neighbour(site, director
     wait_for(lambda: read_status(bravo).is_settled(), "a status without the session", pause=0.5)
 
 
-@pytest.mark.release
 def test_a_lost_session_is_a_warning_until_it_is_disabled(site, directors, uplinks):
     """The sessions for IPv6 have carried no route since the restart."""
     def restart(member):
@@ -231,7 +226,6 @@ def test_a_lost_session_is_a_warning_until_it_is_disabled(site, directors, uplin
         wait_for_status(bravo, "well")
 
 
-@pytest.mark.release
 def test_a_take_back_awaits_the_export(site, directors):
     alpha, bravo = directors
     bravo.do("group", "hand-over")
@@ -245,7 +239,6 @@ def test_a_take_back_awaits_the_export(site, directors):
         wait_for_status(one, "well")
 
 
-@pytest.mark.release
 def test_a_router_id_of_several_directors_is_found(site, directors):
     def expect(configuration, found):
         configure_bird(site, bravo, configuration)
@@ -265,7 +258,6 @@ def test_a_router_id_of_several_directors_is_found(site, directors):
     assert "router-id-shared" not in bravo.noria().out
 
 
-@pytest.mark.release
 def test_readiness_is_asked_by_resume_and_force_overrides_it(site, directors):
     alpha, bravo = directors
     bravo.do("drain", "--director")
@@ -291,7 +283,6 @@ def test_readiness_withdraws_in_maintenance(site, directors):
     assert max(losses) == 0
 
 
-@pytest.mark.release
 def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, directors):
     alpha, bravo = directors
     alpha.do("configure", text=TRACK.format("true"))
@@ -317,7 +308,6 @@ def test_readiness_covers_an_agent_that_hangs_but_not_the_death_of_all(site, dir
     alpha.do("configure", text=TRACK.format("false"))
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("absence", ["hang", "drain"])
 def test_readiness_covers_an_agent_that_dies_as_its_route_returns(site, directors, absence):
     alpha, bravo = directors

@@ -10,12 +10,9 @@ from kit.planned_moves import REBOOTED, is_back, leaf, wait_for_leaf
 from netconf import wait_for
 
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.move"))
-# A case takes 18 seconds, so only the last release's is in the default tier.
-CASES = [*(pytest.param(folder, marks=pytest.mark.release) for folder in RELEASES[:-1]),
-         RELEASES[-1]]
 
 
-@pytest.fixture(name="pair", params=CASES, ids=lambda folder: folder.stem)
+@pytest.fixture(name="pair", params=RELEASES, ids=lambda folder: folder.stem)
 def fixture_pair(request, tmp_path):
     """Two members with the recorded state folders. Their agents do not run yet."""
     with Network(tmp_path, client=True) as network:

@@ -10,8 +10,6 @@ from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, V0_7_0,  # noqa: F401 (a 
                           fixture_pair, install)
 from netconf import wait_for
 
-pytestmark = pytest.mark.release
-
 
 def test_no_join_mixes_this_version_with_one_that_is_too_old(tmp_path):
     with Network(tmp_path) as network:

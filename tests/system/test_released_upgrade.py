@@ -14,7 +14,7 @@ from group_sync import SYNC, edit, in_sync
 from kit.group_orders import agree
 from kit.nodes import ADDRESS
 from kit.pairs import instance
-from kit.upgrades import (LAST, OWN_SYSTEM, RARE, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
+from kit.upgrades import (LAST, OWN_SYSTEM, THIS_TREE, fixture_pair,  # noqa: F401 (a fixture)
                           install)
 from netconf import wait_for
 from playbooks import PLAYBOOKS, ansible, calm_settings, fleet_player, host, play_of
@@ -129,8 +129,8 @@ def use_patch_play(pair, release, folder):
 @pytest.mark.parametrize("use, way_back, node", [
     pytest.param(use_command, "Downgrade if the new version does not run", "master", id="command"),
     pytest.param(use_collection, "Downgrade if the new version does not run", "standby",
-                 id="collection", marks=RARE),
-    pytest.param(use_patch_play, "Downgrade", "master", id="play", marks=RARE)])
+                 id="collection"),
+    pytest.param(use_patch_play, "Downgrade", "master", id="play")])
 def test_what_worked_with_a_release_works_and_a_node_goes_back(pair, release, tmp_path, use,
                                                                way_back, node):
     alpha, bravo = pair

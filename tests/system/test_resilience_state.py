@@ -49,7 +49,6 @@ def fixture_director(ipvs, daemon_factory):
         yield daemon, second
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.parametrize("fault", CAUSES)
 def test_resilience_a_director_needs_no_write(director, fault):
@@ -91,7 +90,6 @@ def test_resilience_a_director_needs_no_write(director, fault):
         assert "not confirmed" in do(daemon, "history")
 
 
-@pytest.mark.release
 @pytest.mark.kernel
 @pytest.mark.parametrize("option", ["relatime", "noatime"])
 def test_resilience_a_freeze_holds_no_rollback_and_no_order_up(director, option):
@@ -166,7 +164,6 @@ def test_resilience_vrrp_starts_and_fails_over_on_a_read_only_disk(nodes):
         wait_for(lambda: second.holds() and not first.holds(), "the address to move")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("fault", ["full", "read-only"])
 def test_resilience_a_member_that_cannot_store_follows_the_group(group_factory, fault):
     pair = alpha, bravo = group_factory(2, configuration=WEB)

@@ -10,7 +10,7 @@ from kit.sandbox import agent_of, configure, shows
 from netconf import wait_for
 from service_manager import IN_A_GUEST, SOCKET, booted
 
-pytestmark = [pytest.mark.kernel, pytest.mark.release, IN_A_GUEST]
+pytestmark = [pytest.mark.kernel, IN_A_GUEST]
 
 LOG = pathlib.Path("/run/resilience.log")
 LINK = "ip link add hang0 up type veth peer name hang1; ip link set hang1 up; " \

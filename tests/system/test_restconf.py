@@ -512,7 +512,6 @@ def test_access_rules_hold(agent, admin):
     assert "public" not in agent.log()
 
 
-@pytest.mark.release
 def test_a_stock_validator_accepts_the_description_and_the_data_fit_it(admin, tmp_path):
     text = admin.ask("GET", "/restconf/openapi.json").text
     state = admin.get(OPERATIONAL)  # the validator may take longer than an idle connection lasts

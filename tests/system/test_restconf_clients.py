@@ -78,7 +78,6 @@ def try_ansible(agent, folder, programs):
                       agent.running()) == [("mail", "26")]
 
 
-@pytest.mark.release
 @pytest.mark.skipif(not shutil.which("ansible-playbook"), reason="Ansible is not installed")
 def test_debians_ansible(agent, tmp_path):
     try_ansible(agent, tmp_path, None)

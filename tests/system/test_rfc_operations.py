@@ -268,7 +268,6 @@ def test_a_byte_order_mark_is_skipped(daemon, versions):
         assert "192.0.2.1" in client.data("running")
 
 
-@pytest.mark.release
 @own_daemon
 def test_the_log_says_what_it_has_dropped(daemon, session):
     """RFC 5277, 3.4."""

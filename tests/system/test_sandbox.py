@@ -126,7 +126,6 @@ def test_sandbox_checks_see_the_programs_and_files_of_the_node(node):
         f"set {WEB} health check page https ca-file /root/ca.pem").err
 
 
-@pytest.mark.release
 def test_sandbox_advice_starts_the_agent_and_stops_another_keepalived(node):
     node("systemctl", "stop", "noriad")
     node("systemctl", "start", "keepalived")

@@ -30,8 +30,7 @@ SHORT, LONG = 30, 80  # rounds
 def list_plays():
     if seeds := os.environ.get("NORIA_SEED"):
         return [(seed, SHORT) for seed in seeds.split(",")]
-    return [("9", SHORT), pytest.param("23", SHORT, marks=pytest.mark.release),
-            *(pytest.param(seed, LONG, marks=pytest.mark.release) for seed in "23467")]
+    return [("9", SHORT), ("23", SHORT), *((seed, LONG) for seed in "23467")]
 
 
 class Play:
@@ -134,7 +133,6 @@ def fixture_site(ipvs, netns, daemon_factory):
         yield site
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("seed, rounds", list_plays())
 def test_servers_at_random(site, seed, rounds):
     last = int(os.environ.get("NORIA_ROUNDS", rounds))

@@ -98,7 +98,6 @@ def test_the_threshold_and_the_period_share_a_file(session):
     assert parameter("sync_threshold") == ["3", "50"]
 
 
-@pytest.mark.release
 @pytest.mark.packet_filter
 def test_a_parameter_that_the_kernel_lacks_is_refused(session):
     if subprocess.run(["test", "-e", "/proc/sys/net/ipv4/vs/est_nice"], check=False).returncode == 0:

@@ -76,7 +76,6 @@ def reached(*points):
             for name in run("df", "--output=source", *points).split()[1:]]
 
 
-@pytest.mark.release
 def test_nested_volumes_keep_the_order_of_their_paths(node, disk):
     """The configuration lists them the other way round, and the middle one is of another group."""
     points = ["/mnt/nest", "/mnt/nest/b", "/mnt/nest/b/c"]
@@ -111,7 +110,6 @@ def test_nested_volumes_keep_the_order_of_their_paths(node, disk):
     wait_for(lambda: not node.mounted(points[0]), "the retry of the first stop")
 
 
-@pytest.mark.release
 def test_the_command_line_and_munin_show_it(node, disk, tmp_path):
     assert node.set(storage(group([disk], logical("data", 40, file_system(
         "ext4", "/mnt/data")) + logical("raw", 8)))) == ""
@@ -218,7 +216,6 @@ def test_data_are_kept_or_destroyed_as_the_word_says(node, disk):
     assert pathlib.Path("/mnt/kept/file").read_text(encoding="ascii") == "kept"
 
 
-@pytest.mark.release
 def test_what_is_removed_has_no_alarms_any_more(node, disk):
     full = "<full-threshold>1</full-threshold>"
     volumes = "".join(logical(name, 20, file_system("ext4", f"/mnt/{name}", full), DESTROY)

@@ -34,7 +34,6 @@ def source_of(shell, point):
     return shell(f"df --output=source {point} | tail -n 1").removeprefix("/dev/mapper/")
 
 
-@pytest.mark.release
 def test_a_boot_mounts_before_the_services_and_outlasts_a_missing_disk(node):
     disks = {name: node.disk(name, 32) for name in ("inner", "outer", "lost", "stopped")}
     with boot(node) as shell:
@@ -113,7 +112,6 @@ def test_a_service_loses_no_file_if_the_disk_comes_late(node, tmp_path):
         wait_for(lambda: noria(SOCKET, "storage").status == 0, "the group to be well")
 
 
-@pytest.mark.release
 def test_a_boot_checks_a_volume_and_mounts_it_for_a_line_of_fstab(node):
     point, bound = f"{ROOT}/web", f"{ROOT}/db"
     disk = node.disk("disk", 32)

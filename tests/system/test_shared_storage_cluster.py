@@ -16,7 +16,7 @@ from verdict import Verdict
 from volume import run
 
 # It takes minutes, and leaves a cluster without quorum behind.
-pytestmark = [pytest.mark.kernel, pytest.mark.release, pytest.mark.engine("LVM")]
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("LVM")]
 
 SIZE = 200
 NONE = "<lock-manager><fencing>none</fencing></lock-manager>"

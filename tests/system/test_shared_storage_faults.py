@@ -41,7 +41,6 @@ def fixture_node(tmp_path):
     subprocess.run(["losetup", "--detach-all"], check=False)
 
 
-@pytest.mark.release
 def test_an_order_minds_a_commit_that_is_being_stored(node, tmp_path):
     """It brings a group to what was configured last, not to what is stored."""
     disk = make_disk(tmp_path / "disk", SIZE)
@@ -53,7 +52,6 @@ def test_an_order_minds_a_commit_that_is_being_stored(node, tmp_path):
     assert node.mounted("/mnt/data") and not node.mounted("/mnt/gfs2")
 
 
-@pytest.mark.release
 def test_mount_options_of_a_commit_that_was_never_stored_end(node, tmp_path):
     def has_noatime():
         return "noatime" in run("findmnt", "--noheadings", "--output", "OPTIONS", "/mnt/data")
@@ -68,7 +66,6 @@ def test_mount_options_of_a_commit_that_was_never_stored_end(node, tmp_path):
     wait_for(lambda: not has_noatime(), "the configured options")
 
 
-@pytest.mark.release
 def test_what_is_configured_again_before_its_removal_is_stored_stays(node, tmp_path):
     disk = make_disk(tmp_path / "disk", SIZE)
     node.start()
@@ -97,7 +94,6 @@ def weaken(tool, tmp_path, monkeypatch):
     return tools
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("tool, removal", [
     ("lvremove", group([], logical("gone", operation="remove"))),
     ("vgremove", group([], operation="remove")), ("pvremove", group([], operation="remove"))])
@@ -124,7 +120,6 @@ def test_a_removal_is_finished_by_the_next_agent(node, tmp_path, monkeypatch, to
     wait_for(lambda: node.storage_alarms() == [], "no alarm")
 
 
-@pytest.mark.release
 def test_what_lvm_does_not_remove_is_an_alarm(node, tmp_path, monkeypatch):
     """Until it does. What has got the name of a removed volume by then is another one, even if it
     comes after the agent's last look."""
@@ -147,7 +142,6 @@ def test_what_lvm_does_not_remove_is_an_alarm(node, tmp_path, monkeypatch):
     assert run("lvs", "--noheadings", "-o", "lv_name", "vg").split() == ["gone", "other"]
 
 
-@pytest.mark.release
 def test_a_removal_that_was_not_stored_does_not_take_place(node, tmp_path):
     """The agent is killed while the commit waits for the disk; the data are kept by the next."""
     disk = make_disk(tmp_path / "disk", SIZE)
@@ -167,7 +161,6 @@ def test_a_removal_that_was_not_stored_does_not_take_place(node, tmp_path):
     assert run("lvs", "--noheadings", "-o", "lv_name", "vg").split() == ["data", "new"]
 
 
-@pytest.mark.release
 def test_a_file_system_grows_by_a_commit_that_is_repeated(node, tmp_path, monkeypatch):
     """The first one has enlarged the volume, and has failed then."""
     tools = weaken("resize2fs", tmp_path, monkeypatch)
@@ -209,7 +202,6 @@ def test_data_are_kept_until_a_commit_is_confirmed(node, tmp_path, killed):
     assert node.storage_alarms() == []
 
 
-@pytest.mark.release
 def test_a_commit_can_be_repeated_after_a_crash(node, tmp_path):
     """The agent is killed before the commit is stored, and has made all that it is about."""
     content = storage(group([make_disk(tmp_path / "disk", SIZE)], DATA))
@@ -235,7 +227,6 @@ def test_the_errors_of_the_installed_lvm_are_understood(node, tmp_path, monkeypa
     assert "Cannot process volume group" in node.refusal(storage(group([], logical("more", 8))))
 
 
-@pytest.mark.release
 def test_a_tool_that_hangs_is_ended_and_nothing_is_guessed(node, tmp_path, monkeypatch):
     tools = tmp_path / "tools"
     tools.mkdir()
@@ -255,7 +246,6 @@ def test_a_tool_that_hangs_is_ended_and_nothing_is_guessed(node, tmp_path, monke
     assert node.set(storage(group([], logical("more", 8)))) == ""
 
 
-@pytest.mark.release
 def test_alarms_last_while_tools_do_not_answer(node, tmp_path, monkeypatch):
     """As where a disk or one file system hangs. Nobody has said that anything is better."""
     tools, hang = tmp_path / "tools", tmp_path / "hang"
@@ -312,7 +302,6 @@ def test_gfs2_withdraws_from_a_disk_that_fails(node):
     assert node.look("logical-volume/file-system/condition") == ["withdrawn"]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("kind, size", [("ext4", 20), ("xfs", 320)])
 def test_a_file_system_that_stops_after_an_error_is_an_alarm(node, kind, size):
     """Also when the disk works again: programs cannot write until it is mounted anew."""
@@ -335,7 +324,6 @@ def test_a_file_system_that_stops_after_an_error_is_an_alarm(node, kind, size):
     pathlib.Path("/mnt/data/new").write_text("", encoding="ascii")
 
 
-@pytest.mark.release
 def test_a_full_thin_pool_and_a_lack_of_inodes_are_alarms(node):
     """The volume grows beyond its group. Without thin_check, LVM activates a pool unchecked."""
     run("modprobe", "dm-thin-pool")
@@ -358,7 +346,6 @@ def test_a_full_thin_pool_and_a_lack_of_inodes_are_alarms(node):
     assert "The thin pool of vg/data" in node.log()
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("others, missing, message", [
     (1, ["1"], "1 of its 2 disks is missing"),
     (0, [], "LVM finds no volume group vg on its disks")])
@@ -458,7 +445,6 @@ def test_create_makes_a_lost_volume_anew_and_keeps_the_others(node):
     assert "Call start first" in node.order("<create/>")
 
 
-@pytest.mark.release
 def test_one_of_two_disks_is_replaced_as_the_refusal_advises(node):
     node.start()
     first, second = node.disk("first", SIZE), node.disk("second", SIZE)
@@ -473,7 +459,6 @@ def test_one_of_two_disks_is_replaced_as_the_refusal_advises(node):
     assert pathlib.Path("/mnt/data/file").read_text(encoding="ascii") == "kept"
 
 
-@pytest.mark.release
 def test_a_replicated_volume_lies_on_a_logical_one(node):
     """Also after a boot, when the disk below is there later than the agent."""
     node.start()
@@ -489,7 +474,6 @@ def test_a_replicated_volume_lies_on_a_logical_one(node):
     node.until("volume/disk-state", "UpToDate")
 
 
-@pytest.mark.release
 def test_one_commit_is_enough_for_a_replicated_volume_and_the_one_below(node):
     """As where a node is replaced, and gets the configuration of the one before. So for removal."""
     node.start()
@@ -503,7 +487,6 @@ def test_one_commit_is_enough_for_a_replicated_volume_and_the_one_below(node):
     wait_for(lambda: not run("lvs", "--noheadings", "vg").strip(), "the volume to be removed")
 
 
-@pytest.mark.release
 def test_a_disk_in_use_is_removed_as_the_refusal_advises(node):
     node.start()
     first, second = node.disk("first", SIZE), node.disk("second", SIZE)
@@ -519,7 +502,6 @@ def test_a_disk_in_use_is_removed_as_the_refusal_advises(node):
     assert node.set(storage("", "remove")) == ""
 
 
-@pytest.mark.release
 def test_the_mount_point_of_a_group_on_a_replicated_volume_takes_writes(node, tmp_path):
     """A package's upgrade on the standby writes there."""
     node.start()

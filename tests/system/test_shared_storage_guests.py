@@ -11,7 +11,6 @@ from daemon import SOURCE
 pytestmark = [pytest.mark.guests, pytest.mark.engine("LVM")]
 
 
-@pytest.mark.release
 def test_storage_that_two_nodes_share():
     """Over DRBD: they play the demonstration. In CI, test_group_storage.py shares a volume."""
     run = rig.boot(SOURCE / "tests" / "demo" / "storage.py", "slow-fencing")
@@ -19,7 +18,6 @@ def test_storage_that_two_nodes_share():
     assert run.status == 0
 
 
-@pytest.mark.release
 def test_sanlock_gives_the_volume_of_a_lost_node_to_another():
     """On one disk, without a cluster."""
     run = rig.boot("sanlock_guests.py", disk=512)
@@ -27,7 +25,6 @@ def test_sanlock_gives_the_volume_of_a_lost_node_to_another():
     assert run.status == 0
 
 
-@pytest.mark.release
 def test_the_cluster_manager_mounts_a_file_system_on_both_nodes():
     """And again on the one that was fenced, when it is back."""
     run = rig.boot("cluster_storage_guests.py", disk=512, returns=True)

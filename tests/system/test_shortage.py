@@ -77,7 +77,6 @@ def test_a_full_conntrack(session, clients):
         sysctl("ipv4/vs/conntrack", 0)
 
 
-@pytest.mark.release
 @pytest.mark.packet_filter
 def test_each_director_has_its_conntrack(session, clients, netns):
     session.set(directors(director("blue", netns("blue"))) + servers(virtual("web")))

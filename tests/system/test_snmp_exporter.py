@@ -23,7 +23,7 @@ EXPORTER, GENERATOR = "prometheus-snmp-exporter", "prometheus-snmp-generator"
 STOCK = pathlib.Path(f"/usr/share/doc/{EXPORTER}/examples/generator.yml")
 ADDRESS = "127.0.0.1:9116"
 
-pytestmark = [pytest.mark.release("snmp_exporter"), pytest.mark.kernel,
+pytestmark = [pytest.mark.needs("snmp_exporter"), pytest.mark.kernel,
               pytest.mark.skipif(not shutil.which(EXPORTER), reason=f"{EXPORTER} is not installed")]
 
 # Each table of the module has rows. The exporter itself is the real server that is up.

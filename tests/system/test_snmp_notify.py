@@ -234,7 +234,6 @@ def test_a_critical_alarm_passes_the_storm_that_causes_it(daemon_factory, receiv
         wait_for(lambda: summed(receiver) > 100, "the sum of the others")
 
 
-@pytest.mark.release
 def test_ten_thousand_real_servers_that_fail_are_a_bounded_number_and_a_sum(daemon, receivers):
     """And SNMP answers meanwhile."""
     reals = [[real(f"127.{number}.{high}.{low}", 9) for high in range(4) for low in range(1, 251)]

@@ -10,7 +10,6 @@ from daemon import SANITIZED, SOURCE
 MINUTES = "0.4"
 
 
-@pytest.mark.release
 @pytest.mark.skipif(SANITIZED, reason="a sanitizer keeps what is freed")
 def test_soak_of_all_kinds_of_clients():
     """The program says what it found in its last lines."""

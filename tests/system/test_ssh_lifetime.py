@@ -7,7 +7,6 @@ import subprocess
 import time
 
 import paramiko
-import pytest
 
 from daemon import AGENT, PERMIT_ADMIN
 from group_sync import call, edit
@@ -67,7 +66,6 @@ def test_a_key_exchange_loses_no_event(daemon):
         assert sent and read_until(channel.recv, b">amid<", sent).count(b">amid<") == sent
 
 
-@pytest.mark.release
 def test_only_a_vanished_client_loses_its_lock_after_two_minutes(group_factory, keys):
     """The first event comes late, so that TCP's timer for lost data starts late, too."""
     key, public = keys["ed25519"]

@@ -27,7 +27,6 @@ def find_disagreements(row):
 
 
 @pytest.mark.guests
-@pytest.mark.release
 def test_all_channels_tell_the_same_status(monkeypatch):
     monkeypatch.syspath_prepend(TESTS / "twin")
     rigs = runpy.run_path(str(TESTS / "twin/rigs.py"))

@@ -163,7 +163,6 @@ def test_a_commit_that_is_taken_back_minds_the_quorum_that_it_cost(daemon, sessi
     reaches(ipvs, {"10.0.9.1:8080": 4})
 
 
-@pytest.mark.release
 def test_ten_thousand_fail_at_once(daemon, session, ipvs):
     session.socket.settimeout(300)  # a busy guest takes over a minute for so many
     begun = time.monotonic()

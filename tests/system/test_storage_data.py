@@ -217,7 +217,6 @@ def test_a_rollback_that_meets_a_busy_mount_is_told_and_finished_later(node, dis
     assert names() == ["data"]
 
 
-@pytest.mark.release
 def test_a_restart_unmounts_what_an_interrupted_commit_has_mounted(node, disk, monkeypatch):
     commit(node, ext4("old"), disks=[disk])
     node.stop()
@@ -245,7 +244,6 @@ def test_a_restart_unmounts_what_a_trial_has_mounted(node, disk):
     assert names() == ["data"]
 
 
-@pytest.mark.release
 def test_a_rollback_to_a_revision_keeps_data_and_says_so(node, disk):
     commit(node, disks=[disk])
     empty = revision(node)
@@ -363,7 +361,6 @@ def test_a_mount_point_is_known_however_it_is_written(node, disk):
     wait_for(lambda: node.storage_alarms() == ["nearly-full"] * 2, "the alarms")
 
 
-@pytest.mark.release
 def test_a_group_has_all_of_its_many_disks(node):
     disks = [node.disk(f"disk{number}", 5) for number in range(62)]
     assert node.set(storage(group(disks)), 300) == ""

@@ -49,7 +49,6 @@ def takes_writes(point):
     return below(point, "touch probe && rm probe")
 
 
-@pytest.mark.release
 def test_the_flag_follows_the_configuration(node, tmp_path):
     first, second, third = tmp_path / "first", tmp_path / "second", tmp_path / "second/third"
     (first / "uploads").mkdir(parents=True)
@@ -103,7 +102,6 @@ def test_a_file_system_without_the_flag_is_no_fault(node, tmp_path):
     wait_for(lambda: noria(node.daemon, "storage").status == 0, "the group to be well")
 
 
-@pytest.mark.release
 def test_hidden_files_are_an_alarm_until_they_are_moved(node, tmp_path):
     point = tmp_path / "web"
     (point / "old").mkdir(parents=True)
@@ -131,7 +129,6 @@ def test_hidden_files_are_an_alarm_until_they_are_moved(node, tmp_path):
     wait_for(lambda: below(point, "lsattr -d | grep -q ^....i"), "the flag")
 
 
-@pytest.mark.release
 def test_a_step_on_an_outer_volume_leaves_the_inner_one_mounted(node, tmp_path):
     outer, inner = tmp_path / "pg", tmp_path / "pg/wal"
     commit(node, new_group(node, ext4(inner, "wal"), "fast"))
@@ -151,7 +148,6 @@ def test_a_step_on_an_outer_volume_leaves_the_inner_one_mounted(node, tmp_path):
     wait_for((inner / "file").exists, "the inner volume")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("outer_name", ["a", "z"])
 def test_one_commit_adds_and_removes_nested_groups(node, tmp_path, outer_name):
     outer, inner = tmp_path / "pg", tmp_path / "pg/wal"
@@ -192,7 +188,6 @@ def test_a_damaged_ext4_is_an_alarm_until_it_is_checked(node, tmp_path):
     commit(node, group([], logical("web", 16)))
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("kind, size, gfs2", [
     ("ext4", 8, ""), ("xfs", 320, ""),
     ("gfs2", 40, "<journals>1</journals><journal-size>8</journal-size>")])

@@ -7,7 +7,6 @@ import rig
 pytestmark = [pytest.mark.guests, pytest.mark.engine("LVM")]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("locks", ["none", "dlm", "sanlock"])
 def test_storage_is_well_only_while_its_programs_work(locks):
     run = rig.boot("storage_status_guest.py", locks, nodes=1, seconds=600, options=["-u"])

@@ -90,7 +90,6 @@ def test_traffic_of_udp_senders_and_sticky_clients_leaves_in_a_maintenance(proxi
     wait_for(lambda: not unties(alpha) and not unties(bravo), "the old parameter", pause=0.3)
 
 
-@pytest.mark.release
 def test_traffic_of_other_sticky_clients_is_named_before_a_maintenance(proxies):
     alpha = proxies.alpha
     alpha.commit("set virtual-server web persistence timeout 600",
@@ -104,7 +103,6 @@ def test_traffic_of_other_sticky_clients_is_named_before_a_maintenance(proxies):
     assert "sessions" not in alpha.do("fail-over")
 
 
-@pytest.mark.release
 def test_traffic_of_sticky_clients_stays_on_its_new_server_after_a_take_back(proxies):
     alpha, bravo, _, stack = proxies
     alpha.commit("set virtual-server web persistence timeout 600")
@@ -122,7 +120,6 @@ def test_traffic_of_sticky_clients_stays_on_its_new_server_after_a_take_back(pro
     assert set(client.open()) == {"bravo"}
 
 
-@pytest.mark.release
 def test_traffic_that_still_drains_keeps_the_maintenance_through_a_slow_boot(proxies):
     alpha, bravo, _, stack = proxies
     stack.enter_context(Client(alpha.switch, ADDRESS)).open()
@@ -142,8 +139,7 @@ def connect_beside_ipvs(proxies, member, port):
     return f"{proxies.address} port {port}. That port has no virtual server"
 
 
-@pytest.mark.parametrize("proxies", ["ipv4", pytest.param("ipv6", marks=pytest.mark.release)],
-                         indirect=True)
+@pytest.mark.parametrize("proxies", ["ipv4", "ipv6"], indirect=True)
 def test_traffic_to_a_port_without_a_virtual_server_is_named(proxies):
     alpha, bravo, _, _ = proxies
     warning = connect_beside_ipvs(proxies, alpha, "993")
@@ -154,7 +150,6 @@ def test_traffic_to_a_port_without_a_virtual_server_is_named(proxies):
     assert warning in alpha.do("call", "end-maintenance", "wait", "40")
 
 
-@pytest.mark.release
 def test_traffic_without_connection_sync_gets_a_warning_from_each_move(proxies):
     alpha, bravo, _, stack = proxies
     alpha.commit("delete vrrp instance web keep-connections",
@@ -168,7 +163,6 @@ def test_traffic_without_connection_sync_gets_a_warning_from_each_move(proxies):
     assert "may reset" not in bravo.do("group", "hand-over") + bravo.do("group", "take-back")
 
 
-@pytest.mark.release
 def test_traffic_gets_a_warning_if_the_sync_daemons_follow_another_master(proxies):
     alpha, bravo, _, stack = proxies
     alpha.commit("delete vrrp instance web keep-connections",
@@ -182,7 +176,6 @@ def test_traffic_gets_a_warning_if_the_sync_daemons_follow_another_master(proxie
     assert "may reset the open connections of web" in alpha.do("group", "hand-over")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("name, proxies", [("alpha", "ipv4"), ("bravo", "ipv6")],
                          indirect=["proxies"])
 def test_traffic_that_ipvs_has_forgotten_holds_a_maintenance_up(proxies, name):
@@ -196,7 +189,6 @@ def test_traffic_that_ipvs_has_forgotten_holds_a_maintenance_up(proxies, name):
     assert "may reset the idle connections" in done.out
 
 
-@pytest.mark.release
 @pytest.mark.packet_filter
 def test_traffic_that_a_dnat_takes_from_ipvs_is_named(proxies):
     alpha, _, _, stack = proxies
@@ -206,7 +198,6 @@ def test_traffic_that_a_dnat_takes_from_ipvs_is_named(proxies):
     assert f"{ADDRESS} port 80. A DNAT rule" in alpha.do("group", "maintenance")
 
 
-@pytest.mark.release
 def test_traffic_stays_sticky_if_the_operator_says_so(proxies):
     alpha, _, _, stack = proxies
     alpha.commit("set virtual-server web persistence timeout 600",

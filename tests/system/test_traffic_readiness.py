@@ -223,10 +223,9 @@ def reordering_link(pair):
 
 
 @pytest.mark.parametrize("situation", [
-    four_ports, short_loss, new_address,
-    *(pytest.param(each, marks=pytest.mark.release) for each in (
-        restarted_daemon, silence_while_learning, removed_server, removal_on_the_standby_alone,
-        second_master, cleared_standby, lossy_link, doubling_link, reordering_link))],
+    four_ports, short_loss, new_address, restarted_daemon, silence_while_learning, removed_server,
+    removal_on_the_standby_alone, second_master, cleared_standby, lossy_link, doubling_link,
+    reordering_link],
     ids=lambda situation: situation.__name__)
 def test_traffic_readiness_keeps_the_waiting_clients(nodes, bridge, waiting, situation):
     pair = Pair(nodes, bridge, waiting)
@@ -236,7 +235,6 @@ def test_traffic_readiness_keeps_the_waiting_clients(nodes, bridge, waiting, sit
     pair.fail_master()
 
 
-@pytest.mark.release
 def test_traffic_readiness_ends_with_the_sync_link_but_keeps_no_failed_master(tmp_path):
     """The two standbys go on hearing each other."""
     with directors(tmp_path, 3, null=False, links=2) as (alpha, bravo, charlie):

@@ -35,7 +35,6 @@ def fixture_busy(nodes, bridge):
         yield master, flows
 
 
-@pytest.mark.release
 def test_traffic_table_is_whole_before_the_standby_preempts(nodes, busy):
     """The master's agent is killed, and misses some connections."""
     master, flows = busy
@@ -61,7 +60,6 @@ def test_traffic_table_is_whole_before_the_standby_preempts(nodes, busy):
     assert "'sync-persist-mode' leaves connections out" in done.out, done
 
 
-@pytest.mark.release
 def test_traffic_table_stays_incomplete_while_the_link_drops_datagrams(nodes, busy):
     master, flows = busy
     standby = nodes(2, null=False)

@@ -21,7 +21,8 @@ LIMITS = {"service-cannot-start": 90, "service-ends-at-once": 90, "busy-move": 6
 
 
 @pytest.mark.guests
-@pytest.mark.release("twin_cluster")
+@pytest.mark.needs("twin_cluster")
+@pytest.mark.release
 @pytest.mark.solo
 def test_a_cluster_serves_its_client_through_everyday_events(folder, monkeypatch):
     monkeypatch.setenv("NORIA_BUILD", str(BUILD))

@@ -26,7 +26,6 @@ def test_without_the_module_nothing_is_committed(daemon_factory, monkeypatch):
         assert session.data("running", '<filter type="subtree">' + volumes("") + "</filter>") == ""
 
 
-@pytest.mark.release
 @pytest.mark.guests
 def test_volume_between_two_guests(tmp_path):
     for name, status in (("first", rig.LOST_POWER), ("second", 0)):

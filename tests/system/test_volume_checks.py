@@ -71,7 +71,6 @@ def test_write_back_of_defaults_changes_nothing_in_drbd(host):
         holds_with_defaults(session, lambda: run("drbdsetup", "show", "r0"))
 
 
-@pytest.mark.release
 def test_a_service_that_hangs_is_critical_and_is_left_alone(router, host):
     database = Listener(ask_for_password)
     host.serve_ready(service("db", f"<check><port>{database.port}</port><postgresql/></check>"))

@@ -61,7 +61,6 @@ def test_what_would_take_a_disk_from_a_primary_is_refused(host):
     assert host.is_usable() and host.get("fault") == [] and host.active() == {}
 
 
-@pytest.mark.release
 def test_the_minor_of_a_secondary_is_changed(host):
     host.serve_ready()
     assert host.call("<secondary/>") == ""
@@ -93,7 +92,6 @@ def test_a_failed_change_of_disk_gives_a_secondary_its_disk_back(host):
 
 # Values that DRBD cannot take.
 
-@pytest.mark.release
 def test_an_algorithm_that_the_kernel_lacks_fails_the_commit(host):
     host.serve_ready()
     for leaf in ("cram-hmac-alg", "verify-alg", "csums-alg", "data-integrity-alg"):
@@ -123,7 +121,6 @@ def test_a_secret_has_63_characters_at_most(host):
     assert f'"{"s" * 63}"' in host.settings()
 
 
-@pytest.mark.release
 def test_a_stored_secret_of_64_characters_is_cut(host):
     host.begin_with(alone(host.disk("disk", SIZE), net=secret("s" * 63 + "t")))
     host.until("role", "Secondary")
@@ -133,7 +130,6 @@ def test_a_stored_secret_of_64_characters_is_cut(host):
     assert "63" in fails_harmlessly(host, net(secret("u" * 64)))
 
 
-@pytest.mark.release
 def test_stored_fencing_keeps_nothing_from_working(host):
     host.begin_with(alone(host.disk("disk", SIZE), net="<fencing>resource-only</fencing>"))
     host.until("role", "Secondary")
@@ -275,7 +271,6 @@ def test_a_mount_point_need_not_be_written_as_the_kernel_writes_it(host):
 
 # An undo that fails.
 
-@pytest.mark.release
 @pytest.mark.parametrize("failing", ["another backend", "another resource"])
 def test_an_undo_that_fails_is_told(host, failing):
     """The node has lost the address that the resource would have to go back to."""

@@ -11,7 +11,6 @@ from daemon import SOURCE
 pytestmark = pytest.mark.engine("DRBD")
 
 
-@pytest.mark.release
 @pytest.mark.guests
 def test_a_database_on_a_volume_is_handed_over_and_failed_over():
     run = rig.boot(SOURCE / "tests" / "demo" / "volume_database.py", seconds=600)

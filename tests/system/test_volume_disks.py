@@ -53,9 +53,7 @@ def external(host, more=""):
 
 # Making metadata.
 
-@pytest.mark.parametrize("place", [
-    "internal", *(pytest.param(place, marks=pytest.mark.release)
-                  for place in ("data disk", "meta-disk"))])
+@pytest.mark.parametrize("place", ["internal", "data disk", "meta-disk"])
 def test_metadata_are_refused_for_a_disk_that_holds_anything(host, place):
     if place == "internal":
         assert host.set(alone(disk := host.disk("disk", SIZE))) == ""
@@ -71,7 +69,6 @@ def test_metadata_are_refused_for_a_disk_that_holds_anything(host, place):
         assert host.has({"disk0": "Diskless"})
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("content", ["two signatures", "no signature"])
 def test_an_overwritten_disk_gets_a_new_file_system(host, content):
     fill(disk := host.disk("disk", SIZE), content)
@@ -103,7 +100,6 @@ def test_overwriting_a_meta_disk_keeps_the_data(host):
     assert host.files() == ["note"]
 
 
-@pytest.mark.release
 def test_overwriting_a_data_disk_erases_it(host):
     disk, _ = external(host, file_system())
     host.format(disk)
@@ -148,7 +144,6 @@ def test_the_metadata_of_a_resource_that_is_down_are_kept(host):
     assert checksum(disk) == before
 
 
-@pytest.mark.release
 def test_volumes_share_a_meta_disk(host):
     """The metadata of the second volume are made, even by force, beside those of the first."""
     meta = host.disk("meta", 256)
@@ -183,7 +178,6 @@ def test_a_file_system_is_taken_in_with_internal_metadata(host, kind, megabytes,
     assert host.files() == ["note"]
 
 
-@pytest.mark.release
 def test_a_physical_volume_is_taken_in_if_it_leaves_room(host):
     full, disk = host.disk("full", 16), host.disk("disk", 16)
     run("pvcreate", "-y", full)
@@ -206,7 +200,6 @@ def test_a_file_system_that_leaves_too_little_room_is_not_taken_in(host):
     assert checksum(disk) == before
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("content", ["partition table", "data at the end"])
 def test_anything_is_taken_in_with_external_metadata(host, content):
     """And no file system is made over it, even where it begins with zeroes."""
@@ -250,7 +243,6 @@ def replace_while_off(host, disk, name):
     return disk
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("replace", [replace_by_commit, replace_while_down, replace_while_off])
 def test_an_empty_disk_does_not_pass_for_the_one_that_it_replaces(host, disk, replace):
     new = replace(host, disk, "new")
@@ -279,7 +271,6 @@ def test_a_disk_with_other_data_does_not_pass_either(host, disk):
     assert host.files() == ["note"]
 
 
-@pytest.mark.release
 def test_a_true_copy_is_attached_on_an_operators_word(host, disk):
     checksum(disk)  # flushes it
     shutil.copy(host.disks / "disk", host.disks / "copy")
@@ -306,7 +297,6 @@ def test_a_disk_that_was_always_empty_is_attached_again(host):
 
 # Disks that change their names, and metadata of another version.
 
-@pytest.mark.release
 @pytest.mark.parametrize("known_by", ["serial number", "metadata"])
 def test_disks_that_swap_their_names_are_not_attached(host, known_by):
     first, second = host.serve(), host.disk("other", SIZE)
@@ -438,7 +428,6 @@ def test_the_second_volume_can_be_the_first_to_get_metadata(host):
     assert host.has({"disk0": "Diskless", "disk1": "Inconsistent"})
 
 
-@pytest.mark.release
 def test_a_volume_is_added_to_a_primary(host):
     host.serve()
     assert host.set(change(further_volume(1, host.disk("second", SIZE), file_system(WWW)))) == ""

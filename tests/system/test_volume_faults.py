@@ -261,7 +261,6 @@ def test_a_file_system_is_mounted_as_long_as_its_resource_is_primary(node, disk)
     wait_for(point.is_mount, "the file system", 20)
 
 
-@pytest.mark.release
 def test_alarms_outlast_the_agent_that_raised_them(tmp_path, monkeypatch):
     """The next one does not clear them until it has found them for long enough itself."""
     tools, split = tmp_path / "tools", tmp_path / "split"
@@ -360,7 +359,6 @@ def test_the_agent_ends_while_the_module_is_loaded(tmp_path, monkeypatch):
     assert "events2" not in run("ps", "ax")
 
 
-@pytest.mark.release
 def test_the_agent_ends_while_it_looks_who_uses_a_volume(tmp_path, monkeypatch):
     """What it has freed is overwritten, so that it would crash if that were used."""
     def demote():
@@ -456,7 +454,6 @@ def processes():
     return int(re.search(r"^processes (\d+)", pathlib.Path("/proc/stat").read_text(), re.M)[1])
 
 
-@pytest.mark.release
 def test_fifty_resources_at_once(node):
     """The agent calls drbdadm as often as for one, and starts no program to read their state."""
     count = 50

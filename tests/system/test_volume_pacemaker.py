@@ -115,7 +115,6 @@ def clone_of(volume):
         </primitive></clone>"""
 
 
-@pytest.mark.release
 def test_thirty_volumes_ban_their_peer_at_once(tmp_path):
     names = [f"r{number}" for number in range(30)]
     with (Cluster(tmp_path, resources="".join(map(clone_of, names)), fencing=True) as cluster,
@@ -126,7 +125,6 @@ def test_thirty_volumes_ban_their_peer_at_once(tmp_path):
         assert own.run("cibadmin", "--query").count("<rsc_location") == len(names)
 
 
-@pytest.mark.release
 def test_the_handler_does_not_wait_for_a_peer_whose_state_the_cluster_knows(tmp_path):
     with Cluster(tmp_path, resources=clone_of("r0"), fencing=True) as cluster:
         own, peer = cluster.nodes
@@ -235,10 +233,10 @@ def test_pacemaker_hears_of_each_failure_of_a_service(host, tmp_path):
     host.no_alarm("volume-service-down")
 
 
-@pytest.mark.release
 @pytest.mark.guests
-@pytest.mark.parametrize("version", ["8.4", pytest.param("9", marks=pytest.mark.skipif(
-    "NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules"))])
+@pytest.mark.parametrize("version", ["8.4", pytest.param("9", marks=[
+    pytest.mark.release, pytest.mark.skipif(
+        "NORIA_DRBD9" not in os.environ, reason="NORIA_DRBD9 names no DRBD 9 modules")])])
 def test_no_node_serves_without_an_acknowledged_record(tmp_path, version):
     """The primary dies after the cut of its link, and later again while its peer is current."""
     (tmp_path / "steps").write_text("""scene promotable

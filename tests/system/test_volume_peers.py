@@ -8,9 +8,6 @@ from volume_peer_guests import SCENES
 pytestmark = [pytest.mark.guests, pytest.mark.engine("DRBD")]
 
 SCENES_OF_A_BOOT = 5  # more would come near the time limit of a test on a busy machine
-# One boot, with the chief guards of data.
-IN_CI = ("healthy_pair", "primary_with_half_a_copy", "no_second_file_system_on_the_peer",
-         "stale_node_is_back_first", "fail_over_to_a_peer_that_is_behind")
 
 
 @pytest.fixture(name="runs", scope="module")
@@ -19,8 +16,7 @@ def fixture_runs():
     return {}
 
 
-@pytest.mark.parametrize("name", [
-    pytest.param(name, marks=() if name in IN_CI else pytest.mark.release) for name in SCENES])
+@pytest.mark.parametrize("name", SCENES)
 def test_volume_on_two_guests(request, runs, name):
     if name not in runs:
         chosen = [item.callspec.params["name"] for item in request.session.items

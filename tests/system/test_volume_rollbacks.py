@@ -59,7 +59,6 @@ def test_a_new_resource_that_was_made_primary_is_taken_down(host, end):
     assert has_kept_its_data(host, content)
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("end", ["cancel", "expiry"])
 def test_a_busy_resource_stays_up_until_it_is_free(host, end):
     content = try_resource(host)
@@ -90,7 +89,6 @@ def test_a_busy_resource_that_is_configured_again_goes_on(host):
     assert host.has({"role": "Primary"}) and host.files() == ["note"]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("busy", [False, True], ids=["free", "busy"])
 def test_a_volume_that_was_added_to_a_primary_goes_and_keeps_its_data(host, busy):
     host.serve_ready()
@@ -115,7 +113,6 @@ def test_a_volume_that_was_added_to_a_primary_goes_and_keeps_its_data(host, busy
     assert host.files(WWW) == ["second"]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("end", [cancel, crash])
 def test_a_mount_point_moves_back(host, end):
     host.serve_ready()
@@ -167,7 +164,6 @@ def test_a_resource_that_was_removed_on_trial_comes_back(host):
     assert host.call("<primary/>") == "" and host.files() == ["note"]
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("at_once", [True, False], ids=["at once", "by the candidate"])
 def test_a_rollback_to_an_earlier_revision_takes_a_primary_down(host, at_once):
     assert host.set(alone(host.disk("other", SIZE), "r1", 1)) == ""

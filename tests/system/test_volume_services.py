@@ -64,7 +64,6 @@ def test_a_commit_at_a_terminal_asks_before_it_stops_a_service(host):
     assert in_terminal(host.daemon, "commit").out == "Committed.\n"
 
 
-@pytest.mark.release
 def test_the_preview_counts_the_member_values_of_the_primary(router, host):
     def preview(*lines):
         done = [noria(host.daemon, *line.split()) for line in (*lines, "call preview-changes")]
@@ -174,7 +173,6 @@ def test_a_service_that_dies_is_an_alarm(host):
     host.no_alarm("volume-service-down")
 
 
-@pytest.mark.release
 def test_a_restart_of_the_agent_leaves_services_alone(host):
     """Also one of which it cannot ask whether it runs."""
     blind = re.sub("<status-command>.*</status-command>", "", service("web"))
@@ -217,7 +215,6 @@ def test_commits_start_and_stop_the_services_of_a_primary(host):
     host.no_alarm("volume-service-down")
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("restart", [False, True], ids=["same agent", "next agent"])
 def test_a_service_is_stopped_as_it_was_started(host, restart):
     """The entry has got the commands of another service meanwhile."""

@@ -69,7 +69,7 @@ def fixture_members(tmp_path):
         yield members
 
 
-@pytest.mark.parametrize("count", [6, pytest.param(400, marks=pytest.mark.release)])
+@pytest.mark.parametrize("count", [6, 400])
 def test_a_fail_over_of_all_instances_is_one_move(members, count):
     """The advertisements of 400 instances overflow a socket's default buffer."""
     alpha, bravo = members
@@ -140,7 +140,6 @@ def test_a_burst_of_changes_asks_for_few_dumps(members):
     assert count_written() - before < 10 << 20, "a dump and its record have 0.3 MiB"
 
 
-@pytest.mark.release
 @pytest.mark.skipif(SANITIZED, reason="the memory is the sanitizer's")
 def test_a_preview_copies_an_instance_once_for_each_member(members):
     """A copy for each address took 786 MiB."""

@@ -187,7 +187,6 @@ def test_a_unicast_master_keeps_its_role_when_its_listed_address_comes(tmp_path)
         wait_for_state(bravo, "backup")
 
 
-@pytest.mark.release
 def test_a_silent_unicast_backup_is_no_standby_and_proves_no_master(tmp_path):
     """No agent sees this change of the link, and Debian 12's keepalived stays backup after it."""
     with pair_on_vlan(tmp_path, IPV4) as (alpha, bravo):

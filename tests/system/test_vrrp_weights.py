@@ -68,7 +68,6 @@ def test_the_import_names_a_weight_without_effect(more, weight, warns):
     assert (done.returncode, "will move nothing" in done.stderr) == (0, warns)
 
 
-@pytest.mark.release
 @pytest.mark.parametrize("weight", [0, -100])
 def test_the_replica_of_a_database_ends_its_maintenance(pair, tmp_path, weight):
     alpha, bravo = pair

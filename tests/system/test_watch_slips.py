@@ -153,7 +153,6 @@ def test_the_history_names_what_the_watch_has_not_covered(pair):
     assert "ended as kept; not watched" in alpha.do("log", "watched", COLUMNS="400")
 
 
-@pytest.mark.release
 def test_the_history_names_a_member_that_has_not_answered(pair):
     alpha, bravo = pair
     with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -222,7 +221,7 @@ def test_the_command_and_the_collection_ask_for_a_watch(pair):
 
 @pytest.mark.parametrize("terms", [
     pytest.param({"watched": True}, id="watched"),
-    pytest.param({"confirm": 60, "watch": 30}, id="confirmed", marks=pytest.mark.release)])
+    pytest.param({"confirm": 60, "watch": 30}, id="confirmed")])
 def test_a_slip_fails_its_task_on_a_host_that_comes_late(pair, terms):
     """The second task begins during the first one's trial, and commits while its harm lasts."""
     alpha, bravo = pair
@@ -309,7 +308,6 @@ def test_a_drain_lasts_until_the_deletion_of_its_server_is_final(pair):
     agree(pair, {})
 
 
-@pytest.mark.release
 def test_two_masters_are_seen_although_the_peers_agent_is_stopped(pair):
     """Each advertisement restarts the other master's timer, so only the quicker one is heard."""
     alpha, bravo = pair

@@ -126,10 +126,8 @@ while True:
 """
 
 
-def rows(table, in_ci=0):
-    return pytest.mark.parametrize("lines", [
-        pytest.param(lines, id=name, marks=[pytest.mark.release] * (place >= in_ci))
-        for place, (name, lines) in enumerate(table.items())])
+def rows(table):
+    return pytest.mark.parametrize("lines", table.values(), ids=list(table))
 
 
 def operate(member, *client):
@@ -163,12 +161,12 @@ def fixture_balancers(tmp_path_factory):
         yield operate(bravo, f"http://{ADDRESS}/health")
 
 
-@rows(PROXY_SLIPS, 3)
+@rows(PROXY_SLIPS)
 def test_a_slip_on_a_proxy(proxy, lines):
     slips.check_slip(*proxy, lines)
 
 
-@rows(PROXY_HARMLESS, 1)
+@rows(PROXY_HARMLESS)
 def test_a_harmless_change_on_a_proxy(proxy, lines):
     slips.check_harmless(*proxy, lines)
 
@@ -178,7 +176,6 @@ def test_a_loss_that_the_operator_accepts_is_not_rolled_back(proxy):
 
 
 @pytest.mark.kernel
-@pytest.mark.release
 def test_a_wrong_route_is_named_as_not_watched(balancers):
     outcome, _, text = slips.play(
         *balancers, f"{VRRP} virtual-route 192.0.2.200/32 gateway 192.0.2.253")
@@ -197,7 +194,6 @@ def test_a_harmless_change_on_directors(balancers, lines):
     slips.check_harmless(*balancers, lines)
 
 
-@pytest.mark.release
 @pytest.mark.guests
 def test_slips_and_harmless_changes_on_a_volume():
     rig.boot("volume_slips_guests.py", nodes=3, memory="512M").check_scene("slips_on_a_volume")

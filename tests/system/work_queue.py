@@ -1,66 +1,47 @@
 """
-A plug-in of pytest: several runs, on the machine and in guests, work through one queue of tests.
+A plug-in of pytest: one run of pytest takes one batch of tests.
 
-The queue is a folder. Its file 'batches' has a line for each batch, with the names of the tests
-between tabs. A run takes a batch by making a folder with the line's number, which only one run can
-do. The run then imports that one file of tests: to import them all takes a guest ten seconds.
+A queue is a folder with a numbered file for each batch. The first line of that file is the name of
+the batch, and each further line names a test. The run imports only the batch's file of tests: to
+import them all takes a guest ten seconds.
 """
 
 import itertools
-import os
 import pathlib
 
 import pytest
 
 
 def pytest_addoption(parser):
-    parser.addoption("--queue", type=pathlib.Path,
-                     help="run the tests of this queue, beside other runs that name it")
+    parser.addoption("--batch", type=pathlib.Path, help="run the tests that this file names")
 
 
-def batch_of(item):
-    """A file's tests share its fixtures. A test that boots guests is long enough to go alone."""
-    return item.path.name, item.originalname if item.get_closest_marker("guests") else ""
-
-
-def write(queue, items):
-    """The batch with the most tests comes first, so that all runs end at about one time."""
-    batches = {}
-    for item in items:
-        batches.setdefault(batch_of(item), []).append(item.nodeid)
+def write(queue, batches, apart):
+    """
+    Write a queue. `batches` has the tests of each batch by its name, in the order of their start.
+    A further file marks each batch in `apart`: no other guest runs beside it.
+    """
     queue.mkdir(parents=True)
-    (queue / "batches").write_text("".join(
-        "\t".join(batch) + "\n" for batch in sorted(batches.values(), key=len, reverse=True)))
-
-
-def take(queue, name):
-    try:
-        os.mkdir(queue / name)
-    except FileExistsError:
-        return False
-    return True
-
-
-def run_batch(session, names):
-    file = names[0].partition("::")[0]
-    collected = session.perform_collect([str(session.config.rootpath / file)])
-    items = [item for item in collected if item.nodeid in names]
-    for item, following in itertools.pairwise([*items, None]):
-        session.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
+    for number, (name, items) in enumerate(batches.items()):
+        lines = [name, *(item.nodeid for item in items)]
+        (queue / f"{number:04}.batch").write_text("".join(f"{line}\n" for line in lines))
+        if name in apart:
+            (queue / f"{number:04}.batch.apart").touch()
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection(session):
-    return True if session.config.option.queue else None
+    return True if session.config.option.batch else None
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtestloop(session):
-    queue = session.config.option.queue
-    if not queue:
+    if not session.config.option.batch:
         return None
-    for number, line in enumerate((queue / "batches").read_text().splitlines()):
-        if take(queue, str(number)):
-            run_batch(session, line.split("\t"))
-    take(queue, "empty")  # tools/check begins no further run
+    names = session.config.option.batch.read_text().splitlines()[1:]
+    file = session.config.rootpath / names[0].partition("::")[0]
+    items = [item for item in session.perform_collect([str(file)]) if item.nodeid in names]
+    session.items = items  # tests that share a boot look for their neighbours here
+    for item, following in itertools.pairwise([*items, None]):
+        session.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
     return True

@@ -15,9 +15,10 @@ from kit.networks import Network
 from kit.nodes import ADDRESS
 
 THIS_TREE, LAST = None, "last"
-V0_7_0 = "a15cf563"  # too old for a group with this tree, but a single node may come from it
+# These are too old for a group with this tree, but a single node may come from them.
+V0_6_0, V0_7_0 = "daa3727b", "a15cf563"
 OWN_SYSTEM = Debian(platform.freedesktop_os_release().get("VERSION_CODENAME"))
-BOTH, RARE = pytest.mark.both_debians, pytest.mark.release
+BOTH = pytest.mark.both_debians
 
 # libyang 2 and 3 differ in identities, in the order of lists, and in the case of hex strings.
 WEB = [f"set virtual-server web address {ADDRESS}:80 scheduler rr real-server 127.0.0.2:80",
