@@ -16,8 +16,9 @@ all: $(objects)
 
 
 def start_compiler(machine):
-    machine.begin("distccd", "--no-detach", "--daemon", "--allow", "10.77.0.0/24",
-                  "--jobs", "2", "--log-level", "info", "--log-stderr")
+    """distccd gives up root, and on some machines only root may write to /tmp."""
+    machine.begin("env", "TMPDIR=/dev/shm", "distccd", "--no-detach", "--daemon", "--allow",
+                  "10.77.0.0/24", "--jobs", "2", "--log-level", "info", "--log-stderr")
 
 
 def start_compilers(pool):

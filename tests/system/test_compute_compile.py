@@ -9,7 +9,8 @@ from compilers import begin_build, built, compiled, compilers, start_compilers
 from compute import Pool, action, rows
 from netconf import wait_for
 
-pytestmark = [pytest.mark.kernel, pytest.mark.engine("Slurm")]
+# In a root folder of tools/on, distccd does not list the compiler 'cc' as allowed.
+pytestmark = [pytest.mark.kernel, pytest.mark.engine("Slurm"), pytest.mark.needs("compute")]
 
 FILES = 30
 
