@@ -99,6 +99,7 @@ def test_the_threshold_and_the_period_share_a_file(session):
 
 
 @pytest.mark.packet_filter
+@pytest.mark.release  # only the kernel of Debian 12 lacks it
 def test_a_parameter_that_the_kernel_lacks_is_refused(session):
     if subprocess.run(["test", "-e", "/proc/sys/net/ipv4/vs/est_nice"], check=False).returncode == 0:
         pytest.skip("this kernel has it")
