@@ -28,6 +28,8 @@ PRINTERS = {"noria", "noria-import", "noria-heartbeat", "noria-mountpoint"[:15]}
 # The wait status and the name in a record, by the record's version (linux/acct.h).
 LAYOUTS = {2: struct.Struct("32xI17s11x"), 3: struct.Struct("4xI40x16s")}
 RECORD_SIZE = 64
+# The user and the system time, likewise. Each is in hundredths of a second, with an exponent of 8.
+TIMES = {2: struct.Struct("12xHH48x"), 3: struct.Struct("32xHH28x")}
 
 
 def crashes_in(records):
@@ -38,6 +40,13 @@ def crashes_in(records):
         if number and number not in REQUESTS and OURS.match(name) and (
                 number != signal.SIGPIPE or name not in PRINTERS):
             yield name, number
+
+
+def seconds_in(records):
+    """The processor time of these processes together."""
+    return sum((time & 0x1FFF) << 3 * (time >> 13)
+               for offset in range(0, len(records) - RECORD_SIZE + 1, RECORD_SIZE)
+               for time in TIMES[records[offset + 1] & 0x7F].unpack_from(records, offset)) / 100
 
 
 def describe(name, number):
@@ -55,6 +64,10 @@ class Accounts:
         if ctypes.CDLL(None, use_errno=True).acct(bytes(own)):
             raise OSError(ctypes.get_errno(), "cannot turn process accounting on")
         os.environ["LAB_ACCOUNTS"] = self.folder.name
+
+    def sum_seconds(self):
+        """The processor time of all that has ended in this namespace, even if nobody has waited."""
+        return seconds_in(pathlib.Path(self.folder.name, "own").read_bytes())
 
     def take_crashes(self):
         """The crashes since the last call."""

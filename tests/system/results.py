@@ -50,6 +50,14 @@ def pytest_runtest_protocol(item):
         record_item(item, *item.stash.get(OUTCOME, ["ok"]))
 
 
+def pytest_sessionfinish(session):
+    """The shell that times a batch misses a killed guest. A guest's own clock counts waits, too."""
+    batch, accounts = session.config.option.batch, session.config.stash[ACCOUNTS]
+    if batch and accounts and "LAB_KIND" not in os.environ:
+        record(batch.parent.name, "spent", batch.read_text().partition("\n")[0],
+               f"{accounts.sum_seconds() + time.process_time():.2f}")
+
+
 def describe_failure(item, failure):
     """One line for the summary: the last line of the test's file that ran, and the error."""
     lines = [f"line {entry.lineno + 1}: " for entry in failure.traceback if entry.path == item.path]

@@ -9,8 +9,9 @@ The words are: due (with the engine, if the test has one), begin, ok, FAIL, skip
 why (where and how an attempt has failed), report (of a sanitizer or of a crash), and took (the
 seconds of wall time). A job has the words started and ended. A batch has planned or waits (with its
 number of cases), and cost for each queue in which it has passed (with its cases there, and the
-seconds of user, system and clock). The word turn has the share that was due. The files have numbers
-as names. A later result replaces an earlier one.
+seconds of user, system and clock) and spent (the processor seconds by the kernel's accounts). The
+word turn has the share that was due. The files have numbers as names. A later result replaces an
+earlier one.
 """
 
 import collections
@@ -51,7 +52,8 @@ class Results:
         for name, figures in self.details["cost"].items():
             batch = name.partition("/")[2]
             cases, user, system, clock = map(float, figures.split())
-            sums[batch] = tuple(map(sum, zip(sums[batch], (user + system, clock, int(cases)))))
+            seconds = max(user + system, float(self.details["spent"].get(name, 0)))
+            sums[batch] = tuple(map(sum, zip(sums[batch], (seconds, clock, int(cases)))))
         return {batch: sums[batch] for batch, cases in self.batches("planned").items()
                 if sums[batch][2] == cases}
 

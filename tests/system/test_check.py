@@ -342,6 +342,14 @@ def test_a_run_takes_only_the_tests_of_its_batch(tmp_path):
             if word in ("ok", "FAIL")} == {("ok", "queue/test_one.py::test_b")}
 
 
+def test_the_cost_of_a_batch_has_the_processes_that_nobody_waits_for(tmp_path):
+    busy = "ulimit -t 1; ( (while :; do :; done) & ) | cat"
+    (tmp_path / "test_one.py").write_text(f"import os\ndef test_a(): os.system({busy!r})\n")
+    (tmp_path / "0.batch").write_text("name\ntest_one.py::test_a\n")
+    rows = pytest_in(tmp_path, "--batch=0.batch", "--account")
+    assert [0.9 < float(row[2]) < 10 for row in rows if row[0] == "spent"] == [True]
+
+
 def test_a_test_that_boots_guests_is_a_batch_unless_it_shares_a_fixture(tmp_path):
     guests = "@pytest.mark.guests\n@pytest.mark.parametrize('n', 'ab')\n"
     planned(tmp_path, tests=f"{NEIGHBOURS}{guests}def test_own(n): pass\n"

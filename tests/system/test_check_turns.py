@@ -109,5 +109,6 @@ def test_new_changed_and_named_files_are_measured_beside_some_known_ones():
 def test_only_a_batch_that_has_passed_in_each_queue_has_a_cost(tmp_path):
     (tmp_path / "1").write_text(
         "planned\tsystem/a.py\t3\nplanned\tsystem/b.py\t3\ncost\trelease-host/a.py\t2 1.0 0.5 9\n"
-        "cost\tclang-host/a.py\t1 2.0 0.5 1\ncost\trelease-host/b.py\t2 1.0 0.5 9\n")
-    assert summary.Results(tmp_path).costs() == {"a.py": (4, 10, 3)}
+        "cost\tclang-host/a.py\t1 2.0 0.5 1\ncost\trelease-host/b.py\t2 1.0 0.5 9\n"
+        "spent\trelease-host/a.py\t1.0\nspent\tclang-host/a.py\t3.5\n")
+    assert summary.Results(tmp_path).costs() == {"a.py": (5, 10, 3)}

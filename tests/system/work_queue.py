@@ -19,7 +19,7 @@ def pytest_addoption(parser):
 def write(queue, batches, apart):
     """
     Write a queue. `batches` has the tests of each batch by its name, in the order of their start.
-    A further file marks each batch in `apart`: no other guest runs beside it.
+    A further file marks each batch in `apart`: no other guest runs beside its guests.
     """
     queue.mkdir(parents=True)
     for number, (name, items) in enumerate(batches.items()):
