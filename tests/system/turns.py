@@ -4,7 +4,7 @@ decide; the machine and the time do not.
 
     turns.py RESULTS    write what a run of 'tools/check --costs' has measured into the file 'costs'
 
-A batch is what one run of pytest takes: a file, or a test that boots guests of its own.
+A batch is what one run of pytest takes: a file, or FILE::TEST for a test that boots guests.
 """
 
 import pathlib
@@ -23,12 +23,14 @@ COMMITS_OF_A_SHARE = 20
 LATELY = 40  # commits
 YARDSTICKS = 15  # batches
 # Processor seconds, on the machine that the file of the costs names.
-BUDGET = 2600  # for the system tests of the default tier
-CHEAP = 5
-BUSY_GUESTS = 100
+BUDGET = 2300  # for the system tests of the default tier
+CHEAP = 7
+BUSY_GUESTS = 140
 NEW_CASE, NEW_GUESTS, INSTALLATION = 2, 150, 15  # guesses: for a case, and a part of tools/packages
-# The guards of rights, and of the promises to users.
-GUARDS = re.compile(r"test_(access|secrets|root|sandbox|system_users|released|group_upgrade)")
+# The guards of rights, and of the promises to users. Two of these build an earlier release first,
+# so they take turns.
+GUARDS = re.compile(r"test_(\w*access|secrets|root|sandbox|\w+_users|\w+_child|group_upgrade"
+                    r"|released(?!_too_old|.*daa3727b))")
 
 
 class Cost(typing.NamedTuple):
@@ -45,20 +47,16 @@ def read_costs(path=COSTS):
             for processor, clock, cases, name in rows}
 
 
-def boots_guests(name):
-    return "::" in name
-
-
 def estimate(name, costs, cases=1):
     """What a batch takes of the budget. A case that is not measured yet counts as a dear one."""
     cost = costs.get(name, Cost(0, 0, 0))
-    each = max(NEW_GUESTS if boots_guests(name) else NEW_CASE, cost.processor / max(cost.cases, 1))
+    each = max(NEW_GUESTS if "::" in name else NEW_CASE, cost.processor / max(cost.cases, 1))
     return cost.processor + each * max(cases - cost.cases, 0)
 
 
 def runs_apart(name, costs):
-    """Whether no other guest may run beside a batch, since its own guests would then be late."""
-    return boots_guests(name) and estimate(name, costs) > BUSY_GUESTS
+    """Whether the guests of a batch, if it has any, would be late beside other guests."""
+    return estimate(name, costs) > BUSY_GUESTS
 
 
 def runs_always(name, costs):
