@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 from xml.etree.ElementTree import Element
 
-from . import group, schema, settings
+from . import group, membership, schema, settings
 from .session import Failure, Session, Unreachable, action, leaves, noria, ticks
 from .tree import Tree
 from .values import read
@@ -134,6 +134,8 @@ def wait_until_drained(members: list[Session], target: Target, seconds: int,
 
 def wait_until_healthy(members: list[Session], target: Target, reals: Reals, seconds: int) -> None:
     """A result from before the call does not count: the server may have been stopped since."""
+    for member in members:
+        membership.read_version(member)  # a leaf that an agent lacks would count as a pass
     began = time.monotonic()
     for _ in ticks(seconds):
         waited = (time.monotonic() - began) * 1000
