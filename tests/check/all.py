@@ -16,6 +16,7 @@ import time
 import typing
 
 PARTS, PASSES = pathlib.Path("tests/check/parts"), pathlib.Path("tests/check/passes")
+REFUSED = 2  # the exit status of a part that cannot begin, as without root
 OF_CI = ("smoke", "long")
 BESIDE_PASSES = [".", f":!{PASSES}"]
 PRODUCT = [".", ":!tests", ":!tools", ":!.ci", ":!docs", ":!*.md"]
@@ -90,14 +91,14 @@ def print_status():
     print("'commits' counts the commits that have changed the product since the pass.")
 
 
-def run(command):
-    """Whether the command has passed. An interruption ends it with all that it has started."""
+def run(part, command):
+    """The command's exit status. An interruption ends it with all that it has started."""
     environment = {name: value for name, value in os.environ.items()
                    if name not in ("CI", "ONLY", "SIZE", "NORIA_BUILD")}  # these change a part
     with subprocess.Popen(["bash", "-c", command], stdin=subprocess.DEVNULL, process_group=0,
-                          env={**environment, "NORIA_RESUME": "yes"}) as process:
+                          env={**environment, "NORIA_PART": part}) as process:
         try:
-            return process.wait() == 0
+            return process.wait()
         except KeyboardInterrupt:
             os.killpg(process.pid, signal.SIGTERM)
             process.wait()
@@ -110,11 +111,13 @@ def run_parts(parts, passed):
     for part in parts:
         print(f"\n== the part {part}: {commands[part]}", flush=True)
         began = time.monotonic()
-        has_passed = run(commands[part])
+        status = run(part, commands[part])
+        if status == REFUSED:
+            return
         if not is_tree_of(commit):
             print(f"A file has changed during the part {part}, so it does not count.")
             return
-        if has_passed:
+        if status == 0:
             minutes = f"{(time.monotonic() - began) / 60:.0f}"
             store(part, Pass(read_version(), commit, str(datetime.date.today()), minutes))
             passed.append(part)

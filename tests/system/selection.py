@@ -55,7 +55,7 @@ def pytest_addoption(parser):
                    "those whose cost is to be measured")
     plan.addoption("--measure", action="append", default=[], metavar="WORD",
                    help="a batch whose name holds this word counts as unmeasured")
-    plan.addoption("--part", metavar="K/N", help="plan one of N parts of equal cost")
+    plan.addoption("--part", metavar="K/N", help="plan one of N pieces of the batches")
     plan.addoption("--results", type=pathlib.Path,
                    help="leave out the tests that the results in this folder have settled")
     plan.addoption("--no-namespaces", metavar="REASON", help="skip the tests that need them")
@@ -190,6 +190,8 @@ def estimate(name, runs, costs):
 def find_due(batches, costs):
     turn, changed = turns.read_history(turns.COSTS.parent)
     results.record("system", "turn", "share", f"{turn + 1} of {turns.SHARES}")
+    for file in changed:
+        results.record("system", "changed", file)
     estimates = {name: estimate(name, runs, costs) for name, runs in batches.items()}
     return turns.choose(estimates, costs, turn, changed)
 
@@ -205,8 +207,7 @@ def choose_batches(batches, costs, option):
         cases = {name: len(runs) for name, runs in batches.items()}
         names = turns.find_unmeasured(cases, costs, option.measure)
     if option.part:
-        number, count = map(int, option.part.split("/"))
-        names = set(turns.deal(names, costs, count)[number - 1])
+        names = turns.pick_piece(names, *map(int, option.part.split("/")))
     for name, runs in batches.items():
         results.record("system", "planned" if name in names else "waits", name, str(len(runs)))
     clock = {name: costs[name].clock if name in costs else len(batches[name]) for name in names}

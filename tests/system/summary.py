@@ -10,8 +10,8 @@ why (where and how an attempt has failed), report (of a sanitizer or of a crash)
 seconds of wall time). A job has the words started and ended. A batch has planned or waits (with its
 number of cases), and cost for each queue in which it has passed (with its cases there, and the
 seconds of user, system and clock) and spent (the processor seconds by the kernel's accounts). The
-word turn has the share that was due. The files have numbers as names. A later result replaces an
-earlier one.
+word turn has the share that was due, and changed names a file that has changed lately. The files
+have numbers as names. A later result replaces an earlier one.
 """
 
 import collections
@@ -91,11 +91,13 @@ def slowest(seconds):
     return [f"{float(seconds[name]):4.0f} s  {name}" for name in names[:10]]
 
 
-def waiting(batches):
+def waiting(results):
     """The files that wait for their turn, wholly or in part, each with the cases that do."""
     files = collections.Counter()
-    for name, cases in batches.items():
-        files[name.partition("::")[0].removeprefix("test_").removesuffix(".py")] += cases
+    for name, cases in results.batches("waits").items():
+        file = name.partition("::")[0]
+        mark = "*" * (f"system/{file}" in results.names("changed"))
+        files[mark + file.removeprefix("test_").removesuffix(".py")] += cases
     return textwrap.wrap(" ".join(f"{file}:{cases}" for file, cases in sorted(files.items())), 100)
 
 
@@ -114,7 +116,8 @@ def main(folder, mode, seconds):
         show("the engines' tests that have passed", engine_tests.table(engines))
     waits, turn = results.batches("waits"), results.details["turn"].get("system/share")
     if turn:
-        show(f"not run, since share {turn} was due (FILE:CASES)", waiting(waits))
+        show(f"not run, since share {turn} was due (FILE:CASES; * changed lately)",
+             waiting(results))
     show("skipped, and what this machine lacks", by_file(skipped))
     show("passed only when repeated", with_reasons(repeated))
     show("failed", with_reasons(failed))

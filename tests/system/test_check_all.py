@@ -13,9 +13,10 @@ from netconf import wait_for
 
 CI, PARTS = ["smoke", "long"], ["smoke", "long", "release", "bad_day"]
 PART = """#!/bin/sh
-echo "$1 ${CI:-} $NORIA_RESUME" >>build/ran
+echo "$1 ${CI:-} $NORIA_PART" >>build/ran
 [ "$1" != "${HANGS:-}" ] || exec sleep 600
 [ "$1" != "${EDITS:-}" ] || echo more >>source
+[ "$1" != "${REFUSES:-}" ] || exit 2
 [ "$1" != "${FAILS:-}" ]
 """
 
@@ -61,7 +62,7 @@ def end(clone, process):
 def test_all_parts_run_once_for_one_version(clone):
     assert end(clone, begin(clone, CI="true")) == (0, PARTS, [])
     assert (clone / "build/ran").read_text().splitlines()[:3] == [
-        "smoke true yes", "long true yes", "release  yes"]
+        "smoke true smoke", "long true long", "release  release"]
     assert end(clone, begin(clone)) == (0, [], [])
     commit(clone, "debian/changelog", "noria (1.1.0) unstable; urgency=medium\n")
     assert end(clone, begin(clone)) == (0, PARTS, [])
@@ -82,6 +83,11 @@ def test_a_named_part_runs_again_and_its_failure_outlasts_its_pass(clone):
     end(clone, begin(clone))
     assert end(clone, begin(clone, "bad_day", FAILS="bad_day")) == (1, ["bad_day"], ["bad_day"])
     assert end(clone, begin(clone)) == (0, ["bad_day"], [])
+
+
+def test_a_part_that_cannot_begin_keeps_its_pass(clone):
+    end(clone, begin(clone))
+    assert end(clone, begin(clone, "release", "bad_day", REFUSES="release")) == (1, ["release"], [])
 
 
 def test_the_status_of_a_fresh_clone_counts_the_commits_to_the_product(clone, tmp_path_factory):

@@ -52,7 +52,7 @@ def fixture_tree(tmp_path):
 
 @pytest.mark.parametrize("arguments, status", [
     ("--help", 0), ("long vrrp", 2), ("--coverage x", 2), ("--alone", 2), ("--lang", 2),
-    ("--turns 3/2", 2), ("--engines 0/2", 2), ("--turns x", 2), ("vrpr", 1)])
+    ("--turns 3/2", 2), ("--engines 0/2", 2), ("--turns x", 2), ("vrpr", 1), ("--costs vrpr", 1)])
 def test_the_check_installs_nothing_for_wrong_arguments(tree, arguments, status):
     done = subprocess.run(["./check", *arguments.split()], cwd=tree / "tools", capture_output=True,
                           check=False, timeout=60)
@@ -143,15 +143,15 @@ def test_ci_runs_each_due_batch_once_and_fails_on_a_planted_fault(tree, planted,
               test_dear="def test_it(): assert False\n")
     (tree / "tests/system/costs").write_text(
         "1 1 1 test_one.py\n1 1 1 test_two.py\n99999 1 1 test_dear.py\n")
-    script = """git init -q
-                git -c user.name=t -c user.email=t@noria.invalid commit -qm t --allow-empty
+    script = """git init -q && git add tests/system/test_dear.py
+                git -c user.name=t -c user.email=t@noria.invalid commit -qm t
                 mode=long work=$PWD/build/check-long && source tests/check/jobs
                 selection=(--batches=due) && plan && start_system_tests; wait; summarise"""
     done = subprocess.run(["bash", "-c", script], cwd=tree, capture_output=True, text=True,
                           check=False, timeout=120, env={**os.environ, "CI": "true"})
     assert done.returncode == bool(reason), done.stdout
     assert not reason or f"test_one.py::test_it: {reason}" in done.stdout
-    assert "not run, since share 1 of 12 was due (FILE:CASES)\ndear:1\n" in done.stdout
+    assert "share 1 of 12 was due (FILE:CASES; * changed lately)\n*dear:1\n" in done.stdout
     assert (tree / "ran").read_text() == "once"
 
 

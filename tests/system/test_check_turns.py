@@ -56,10 +56,16 @@ def test_the_newest_changes_come_first_if_not_all_fit():
 
 
 def test_a_new_cost_moves_few_files_to_another_share():
-    before = turns.deal(SAMPLE, SAMPLE, turns.SHARES)
-    after = turns.deal(SAMPLE, SAMPLE | {"test_cheap1.py": Cost(50, 1, 1)}, turns.SHARES)
+    before = turns.deal(SAMPLE, SAMPLE)
+    after = turns.deal(SAMPLE, SAMPLE | {"test_cheap1.py": Cost(50, 1, 1)})
     moved = [name for old, new in zip(before, after) for name in set(new) - set(old)]
     assert len([name for name in moved if "dear" in name]) < turns.SHARES
+
+
+def test_each_file_is_in_one_piece_of_a_release_and_stays_there():
+    pieces = [turns.pick_piece(SAMPLE, number, 3) for number in (1, 2, 3)]
+    assert all(pieces) and sorted(name for piece in pieces for name in piece) == sorted(SAMPLE)
+    assert turns.pick_piece([*SAMPLE, "test_mend.py::test_it"], 2, 3) & set(SAMPLE) == pieces[1]
 
 
 @pytest.mark.parametrize("cost, cases, guests, seconds", [

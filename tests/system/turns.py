@@ -63,18 +63,26 @@ def runs_always(name, costs):
     return bool(GUARDS.match(name)) or (name in costs and costs[name].processor <= CHEAP)
 
 
-def deal(names, costs, count):
+def hash_of(name):
+    return zlib.crc32(name.encode())
+
+
+def deal(names, costs):
     """
-    Cut the batches into so many lists of about equal cost. Their order is that of a hash, so each
-    list has all subjects, and a new batch or cost moves only the batches at the ends of a list.
+    Cut the batches into shares of about equal cost. Their order is that of a hash, so each share
+    has all subjects, and a new batch or cost moves only the batches at the ends of a share.
     """
-    weights = {name: estimate(name, costs)
-               for name in sorted(names, key=lambda name: (zlib.crc32(name.encode()), name))}
-    lists, before, whole = [[] for _ in range(count)], 0, sum(weights.values())
+    weights = {name: estimate(name, costs) for name in sorted(sorted(names), key=hash_of)}
+    shares, before, whole = [[] for _ in range(SHARES)], 0, sum(weights.values())
     for name, weight in weights.items():
-        lists[int((before + weight / 2) * count / whole)].append(name)
+        shares[int((before + weight / 2) * SHARES / whole)].append(name)
         before += weight
-    return lists
+    return shares
+
+
+def pick_piece(names, number, count):
+    """One piece of a release's check. No mend may move a batch into a piece that has passed."""
+    return {name for name in names if hash_of(name) % count == number - 1}
 
 
 def choose(estimates, costs, turn, changed):
@@ -83,7 +91,7 @@ def choose(estimates, costs, turn, changed):
     The changed files, and then further shares, get what the others leave of the budget.
     """
     chosen = {name for name in estimates if runs_always(name, costs)}
-    shares = deal(estimates.keys() - chosen, costs, SHARES)
+    shares = deal(estimates.keys() - chosen, costs)
     chosen.update(shares[turn])
     left = BUDGET - sum(estimates[name] for name in chosen)
     wanted = [name for file in changed for name in sorted(estimates)
