@@ -154,8 +154,9 @@ struct backend_call {
     struct lyd_node *reply;
     /** If not NULL, a preview is of a change from `running` to this, and not of the candidate. */
     const struct snapshot *previewed;
-    bool is_guard;      /**< The agent itself asks for that preview, to refuse a loss. */
-    struct error error; /**< Fill this in before call_done(REFUSED or FAILED). */
+    bool is_guard;            /**< The agent itself asks for that preview, to refuse a loss. */
+    atomic_bool is_abandoned; /**< The client's session has ended, so nobody gets the reply. */
+    struct error error;       /**< Fill this in before call_done(REFUSED or FAILED). */
     void (*done)(struct backend_call *call, enum outcome outcome); /**< Private to the caller. */
 };
 

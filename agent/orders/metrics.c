@@ -27,22 +27,23 @@ void orders_unlist(struct orders *orders)
     pthread_mutex_unlock(&listing);
 }
 
+void orders_add_age(struct metric_table *table, const char *object, const char *name,
+                    const char *kind, int64_t since)
+{
+    double *row = metric_table_add(table, (const char *[]){object, name, kind});
+    if (row)
+        row[0] = metric_age(clock_now(), since);
+}
+
 static void add_rows(struct metric_table *table, struct orders *orders)
 {
     const struct orders_type *type = orders->type;
-    const int64_t now = clock_now();
     uv_mutex_lock(&orders->lock);
     for (const struct order_target *target = hash_table_next(&orders->targets, NULL); target;
-         target = hash_table_next(&orders->targets, target)) {
-        const struct order *order = target->order;
-        if (!order)
-            continue;
-        AUTO_FREE char *name = type->label ? type->label(target->name) : xstrdup(target->name);
-        double *row = metric_table_add(
-            table, (const char *[]){type->object, name, type->kinds[order->kind].name});
-        if (row)
-            row[0] = metric_age(now, order->since);
-    }
+         target = hash_table_next(&orders->targets, target))
+        if (target->order)
+            orders_add_age(table, type->object, target->name, type->kinds[target->order->kind].name,
+                           target->order->since);
     uv_mutex_unlock(&orders->lock);
 }
 
@@ -50,9 +51,12 @@ static enum outcome read_orders(struct backend *backend, const struct snapshot *
                                 struct metric_table *table, struct error *err)
 {
     pthread_mutex_lock(&listing);
-    for (struct orders *orders = backend->agent->orders; orders; orders = orders->next)
+    for (struct orders *orders = backend->agent->orders; orders; orders = orders->next) {
         if (orders->type->object)
             add_rows(table, orders);
+        if (orders->type->add_ages)
+            orders->type->add_ages(orders->arg, table);
+    }
     pthread_mutex_unlock(&listing);
     return DONE;
 }

@@ -175,6 +175,24 @@ unsigned orders_coming_kind(const struct orders *orders, const char *name)
     return target && target->newest ? target->newest->order->kind : ORDER_NONE;
 }
 
+void orders_read_coming(struct orders *orders, const char *name, struct order *order)
+{
+    const struct order_target *target = find(orders, name);
+    if (target && target->newest)
+        *order = *target->newest->order;
+    else
+        orders_read(orders, name, order);
+}
+
+void orders_each(const struct orders *orders, void (*function)(void *arg, const char *target),
+                 void *arg)
+{
+    for (const struct order_target *target = NULL;
+         (target = hash_table_next(&orders->targets, target));)
+        if (target->order)
+            function(arg, target->name);
+}
+
 bool orders_is_over(const struct orders *orders, const char *name)
 {
     const struct order_target *target = find(orders, name);
@@ -337,11 +355,7 @@ void orders_set(struct orders *orders, const char *name, const struct order *ord
 
 static void end_order(struct orders *orders, struct order_target *target)
 {
-    struct order next = none;
-    if (orders->type->configured)
-        orders->type->configured(orders->arg, target->name, &next);
-    struct order *made = next.kind ? copy(orders, &next) : NULL;
-    hold(orders, target, made, &none, ORDER_ENDED);
+    hold(orders, target, NULL, &none, ORDER_ENDED);
     state_file_changed(orders->file);
 }
 
@@ -463,6 +477,7 @@ void orders_recall(struct orders *orders, const char *name, struct order *order)
     struct order_target *target = find_or_add(orders, name);
     if (term_rest(order->since, order->until) || orders->type->kinds[order->kind].lasts) {
         hold(orders, target, copy(orders, order), NULL, ORDER_STORED);
+        orders->outdated |= !find(orders, name);
         return;
     }
     /*

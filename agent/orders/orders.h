@@ -24,9 +24,10 @@ struct agent;
 struct backend_call;
 struct json_t;
 struct lyd_node;
+struct metric_table;
 
 /** The buffer sizes of the strings, including the terminating NUL. */
-#define ORDER_TARGET_SIZE 320
+#define ORDER_TARGET_SIZE 384
 #define ORDER_OWNER_SIZE 64
 #define ORDER_REASON_SIZE 256
 
@@ -65,11 +66,8 @@ struct orders_type {
     const char *file; /**< Name of the file in the state folder. */
     /** The kind of the targets, as in "real-server", for the metrics. NULL leaves them out. */
     const char *object;
-    /**
-     * Return a target's name for the metrics, to be freed. NULL if the targets are such names. Any
-     * thread.
-     */
-    char *(*label)(const char *target);
+    /** Add the engine's own rows to the metrics, by orders_add_age(). May be NULL. Any thread. */
+    void (*add_ages)(void *arg, struct metric_table *table);
     struct log_area *area; /**< The engine's log area. */
     /**
      * The kinds of order. The first is ORDER_NONE, and an element without a name ends the array.
@@ -96,11 +94,6 @@ struct orders_type {
      * @return false if the target is gone. The order is then dropped.
      */
     bool (*hold)(void *arg, const char *target, const struct order *order, enum order_cause cause);
-    /**
-     * Fill in `order` with the order that the configuration itself implies for the target. That
-     * order takes effect when an operator's order expires. This callback may be NULL.
-     */
-    void (*configured)(void *arg, const char *target, struct order *order);
     /**
      * Start to undo an operator's order that has expired. The order stays in force until the engine
      * calls orders_ended(), and until then this callback is retried periodically. If the callback
@@ -196,6 +189,13 @@ void orders_ended(struct orders *orders, const char *target);
 
 /** Return the kind of an order on the target that still waits for the disk, or ORDER_NONE. */
 unsigned orders_coming_kind(const struct orders *orders, const char *target);
+
+/** Like orders_read(), but an order or its end that still waits for the disk counts. */
+void orders_read_coming(struct orders *orders, const char *target, struct order *order);
+
+/** Call `function` for each target that has an order. The function must change none. */
+void orders_each(const struct orders *orders, void (*function)(void *arg, const char *target),
+                 void *arg);
 
 /**
  * Whether the operator's order on the target has expired, and orders_type.end() has been called to

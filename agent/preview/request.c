@@ -9,6 +9,7 @@
 #include "agent/datastore/member_rows.h"
 #include "agent/preview/addresses.h"
 #include "agent/rpc/rpc.h"
+#include "agent/steering/underway.h"
 #include "agent/transaction/private_candidates.h"
 #include "agent/transaction/transaction.h"
 #include "base/string_match.h"
@@ -31,11 +32,22 @@ struct preview_request {
     uv_timer_t *timer;
     unsigned probes;
     LIST_ENTRY(preview_request) link;
+    bool is_expected; /* See underway_expect_commit(). */
 };
+
+static bool has_loss(const struct preview *preview)
+{
+    for (size_t i = 0; i < preview->count; i++)
+        if (preview->effects[i].loss)
+            return true;
+    return false;
+}
 
 static void end(struct preview_request *request, enum outcome outcome)
 {
     struct backend_call *call = request->call;
+    if (request->is_expected && has_loss(&request->preview))
+        underway_expect_commit(call->backend->agent, NULL);
     preview_end(&request->preview);
     access_end(&request->access);
     snapshot_unref(request->before);
@@ -252,6 +264,10 @@ static enum outcome compare(struct preview_request *request, struct error *err)
                       "The candidate is not valid. Validate it to learn why.");
     preview_begin(&request->preview, agent, request->before, request->after);
     request->compared = request->preview.count;
+    /* This preview has not seen a later drain, so that drain's guard has to count the commit. */
+    request->is_expected = request->call->is_guard && !has_loss(&request->preview);
+    if (request->is_expected)
+        underway_expect_commit(agent, request->after);
     return DONE;
 }
 

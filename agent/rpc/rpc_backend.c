@@ -219,6 +219,7 @@ static enum outcome carry_out(struct rpc *rpc, struct pending *pending, const st
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL, "The agent is ending.");
     }
     if (!wait_for_backend(rpc, pending)) {
+        atomic_store(&pending->call.is_abandoned, true);
         log_notice(AREA_NETCONF, "session %u: ends while %s runs, which goes on",
                    rpc->origin.session, pending->operation->path);
         return fail(&rpc->error, TAG_OPERATION_FAILED, NULL,

@@ -30,11 +30,6 @@ struct comparison {
     const char *user;
 };
 
-static const struct shared_scope *scope_of(const struct listing *listing)
-{
-    return listing->scope == ORDER_ON_HOST ? &shared_hosts : &shared_reals;
-}
-
 static void add(struct listing *listing, const char *target, const struct order *order)
 {
     order_book_give(&listing->book, listing->scope, target, ANY_MEMBER, order);
@@ -44,7 +39,7 @@ static void add_held(void *arg, const char *target)
 {
     struct listing *listing = arg;
     struct order order;
-    if (scope_of(listing)->held(listing->steering, target, &order))
+    if (shared_held(listing->steering, listing->scope, target, &order))
         add(listing, target, &order);
 }
 
@@ -63,7 +58,7 @@ static void list_own(struct listing *listing)
             if (!page->settled && winner && winner->fate == ORDER_LIVE)
                 add(listing, page->target, &winner->order);
         }
-        scope_of(listing)->each(listing->steering, add_held, listing);
+        shared_each(listing->steering, scope, add_held, listing);
     }
 }
 
@@ -80,15 +75,19 @@ static char *write_list(struct agent *agent)
 static void describe(struct text *lines, const struct order_page *page, const struct order *order,
                      const char *result)
 {
-    struct steering_names names;
-    struct steering_key key;
-    if (page->scope == ORDER_ON_REAL && steering_key_of_target(page->target, &names, &key))
-        text_printf(lines, "The order %s by %s on the real server %s port %u of %s %s.\n",
-                    steering_order_name((enum steering_order_kind)order->kind), order->owner,
-                    key.address, (unsigned)key.port, key.virtual_server, result);
+    struct steering_target target;
+    struct target_words words;
+    if (!target_parse(page->scope, page->target, &words, &target))
+        return;
+    text_printf(lines, "The order %s by %s on the ",
+                steering_order_name(steering_own_order(page->scope, order).kind), order->owner);
+    if (target_selects(&target))
+        text_printf(lines, "%s %s", steering_source_name(target.source), target.word);
     else
-        text_printf(lines, "The order drain by %s on the host %s %s.\n", order->owner, page->target,
-                    result);
+        text_printf(lines, "real server %s port %u", target.word, (unsigned)target.port);
+    if (target.virtual_server)
+        text_printf(lines, " of %s", target.virtual_server);
+    text_printf(lines, " %s.\n", result);
 }
 
 /*

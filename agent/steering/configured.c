@@ -9,7 +9,6 @@
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
 #include "agent/transaction/transaction.h"
-#include "base/clock.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
 
@@ -91,16 +90,21 @@ bool steering_is_configured(const struct agent *agent, const struct steering_key
     return server && (!key->address || steering_configured_in(server, key));
 }
 
-bool steering_is_only_sorry(const struct lyd_node *server, const struct steering_key *key)
+struct steering_key steering_order_key(const struct lyd_node *node)
 {
-    const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
-    return steering_sorry_is_checked(server, steering_configured_in(server, &sorry)) &&
-           !steering_configured_in(server, key);
+    struct steering_key key = steering_key_of(node, leaf_value(lyd_parent(node), "name"));
+    key.sorry = false;
+    return key;
 }
 
-bool steering_follows_host(const struct agent *agent, const struct steering_key *key)
+const struct lyd_node *steering_find_server(const struct agent *agent,
+                                            const struct snapshot *snapshot,
+                                            const struct steering_key *key)
 {
-    return steering_is_only_sorry(steering_find_virtual(agent, key->virtual_server), key);
+    const struct lyd_node *server = lookup_node(agent->schema, snapshot, UNIT, key->virtual_server);
+    const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
+    const struct lyd_node *found = steering_configured_in(server, key);
+    return found ? found : steering_configured_in(server, &sorry);
 }
 
 const struct snapshot *steering_typed(const struct agent *agent)
@@ -120,22 +124,21 @@ bool steering_is_typed(const struct agent *agent, const struct steering_key *key
 }
 
 bool steering_can_hold(const struct agent *agent, const struct snapshot *snapshot,
-                       const struct steering_key *key, const struct steering_order *order)
+                       const struct steering_target *target, const struct steering_order *order)
 {
-    const struct lyd_node *server = lookup_node(agent->schema, snapshot, UNIT, key->virtual_server);
-    const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
-    return steering_configured_in(server, key) ||
-           (order && order->selector && steering_configured_in(server, &sorry));
+    const struct steering_key key = target_key(target);
+    if (target_selects(target))
+        return !key.virtual_server ||
+               lookup_node(agent->schema, snapshot, UNIT, key.virtual_server);
+    const struct lyd_node *node = steering_find_server(agent, snapshot, &key);
+    return node && (order->is_copy || !steering_key_of(node, NULL).sorry);
 }
 
 bool steering_is_known(const struct steering *steering, const struct steering_key *key)
 {
     const struct agent *agent = steering->agent;
     return transactions_unsettled(agent->transactions) || steering_is_configured(agent, key) ||
-           steering_is_typed(agent, key) ||
-           steering_is_typed(
-               agent, &(struct steering_key){key->virtual_server, key->address, key->port, true}) ||
-           steering_follows_host(agent, key);
+           steering_find_server(agent, steering_typed(agent), key);
 }
 
 bool steering_is_unconfirmed(struct steering *steering)
@@ -186,42 +189,9 @@ struct steering_order steering_order_in(const struct lyd_node *real)
     struct steering_order order = {.kind = steering_order_kind_of(leaf_value(node, "order"))};
     if (order.kind == STEERING_ORDER_NONE)
         return order;
-    order.configured = true;
+    order.source = STEERING_OF_SETTING;
     order.ties = order.kind == STEERING_ORDER_DRAIN && steering_waits_for_ties(node);
-    order.since = clock_now();
     copy_text(order.owner, sizeof(order.owner), leaf_value_or(node, "owner", ""));
     copy_text(order.reason, sizeof(order.reason), leaf_value_or(node, "reason", ""));
     return order;
-}
-
-bool steering_is_disabled(const struct agent *agent, const struct steering_key *key)
-{
-    return leaf_is(steering_configured_in(steering_find_virtual(agent, key->virtual_server), key),
-                   "enabled", "false");
-}
-
-struct steering_order steering_next_leave(void)
-{
-    const int64_t now = clock_now();
-    return (struct steering_order){.kind = STEERING_ORDER_LEAVE,
-                                   .since = now,
-                                   .until = now + STEERING_LEAVE_SECONDS * INT64_C(1000000000),
-                                   .yields = true,
-                                   .follows = true};
-}
-
-void steering_configured_order(const struct agent *agent, const struct steering_key *key,
-                               struct steering_order *order)
-{
-    const struct lyd_node *own =
-        steering_configured_in(steering_find_virtual(agent, key->virtual_server), key);
-    *order = steering_order_in(own ? own : find_typed(agent, key));
-    const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
-    const bool is_page = !own && !find_typed(agent, key) && find_typed(agent, &sorry) &&
-                         !steering_follows_host(agent, key);
-    if (!order->kind && !is_page)
-        hosts_order(agent->steering, key->address, order);
-    const struct steering_record *record = steering_table_find(&agent->steering->table, key);
-    if (!order->kind && record && record->leaves_next && steering_is_disabled(agent, key))
-        *order = steering_next_leave();
 }

@@ -5,32 +5,28 @@
 #include "agent/datastore/lookup.h"
 #include "agent/group/group.h"
 #include "agent/readiness/notes.h"
+#include "agent/steering/cover.h"
 #include "agent/steering/internal.h"
+#include "agent/steering/underway.h"
 #include "base/array.h"
 
 /* Call it with steering->lock held. */
-static void read_state(const struct steering *steering, struct farm_server *server)
+static void read_state(const struct steering *steering, struct farm_server *server,
+                       struct cover *cover)
 {
-    const struct steering_record *record = steering_table_find(&steering->table, &server->key);
-    const struct steering_order *order = record ? record->order : NULL;
-    struct steering_order of_host;
-    if (server->key.sorry)
-        order = steering_find_sorry_order(steering, server->key, &of_host);
-    else if (!order && (!record || record->unconfirmed) &&
-             hosts_order(steering, server->key.address, &of_host))
-        order = &of_host; /* A new real server gets its copy only after the commit. */
+    const struct steering_effect effect = cover_effect(steering, &server->key, server->node, cover);
+    const struct steering_record *record =
+        server->key.sorry ? steering_table_find(&steering->table, &server->key) : cover->record;
     if (record)
         server->verdict = record->verdict;
-    if (order) {
-        server->order = order->kind;
-        server->order_weight = order->weight;
-        server->drained = order->drained;
-    }
+    server->order = effect.kind;
+    server->order_weight = effect.weight;
+    server->drained = effect.drained;
 }
 
-/* @param steering Is locked, or NULL if it knows nothing of the virtual server. */
+/* @param steering Is locked, or NULL. */
 static void add_server(const struct steering *steering, const struct lyd_node *node,
-                       const char *name, struct farm *farm)
+                       const char *name, struct farm *farm, struct cover *cover)
 {
     const struct lyd_node *parent = lyd_parent(node);
     array_grow(&farm->servers, farm->count, &farm->room, sizeof(*farm->servers));
@@ -39,7 +35,7 @@ static void add_server(const struct steering *steering, const struct lyd_node *n
                                    .node = node,
                                    .key = steering_key_of(node, name)};
     if (steering)
-        read_state(steering, server);
+        read_state(steering, server, cover);
     server->awaits_check = farm->quorum && server->verdict.health == STEERING_UNCHECKED &&
                            steering_has_checks(parent, node);
     if (server->key.sorry) {
@@ -54,6 +50,7 @@ void farm_read(struct agent *agent, const struct lyd_node *server, const char *n
     struct steering *steering = agent->steering;
     const struct lyd_node *health = child_node(server, "health");
     const struct lyd_node *announce = child_node(server, "announce");
+    CLEANUP(cover_clear) struct cover cover = {0};
     *farm = (struct farm){.servers = farm->servers, .room = farm->room};
     if (announce && !(leaf_flag(announce, "last-resort") && child_node(server, "sorry-server")))
         farm->without_quorum = FARM_LOSES_ROUTE;
@@ -69,9 +66,9 @@ void farm_read(struct agent *agent, const struct lyd_node *server, const char *n
     farm->was_lost = service && service->quorum_lost && (farm->quorum || service->otherwise);
     CHILDREN(server, "real-server", real)
         if (!leaf_is(real, "enabled", "false"))
-            add_server(service ? steering : NULL, real, name, farm);
+            add_server(steering, real, name, farm, &cover);
     CHILDREN(server, "sorry-server", sorry)
-        add_server(service ? steering : NULL, sorry, name, farm);
+        add_server(steering, sorry, name, farm, &cover);
     if (service && service->quorum_lost && service->otherwise)
         farm->quorum = 0;
     if (steering)
@@ -147,6 +144,8 @@ struct farm_state farm_foresee(const struct agent *agent, const struct snapshot 
         if (at->verdict.is_new)
             at->verdict.health = STEERING_DOWN;
         at->awaits_check &= at->role != FARM_SORRY_PAGE;
+        if (!steering_takes_out(at->order) && underway_takes_out(agent->steering, at->node))
+            at->order = STEERING_ORDER_DRAIN;
     }
     if (who_serves(farm).quorum_lost && is_tracked(agent, snapshot, leaf_value(server, "name")))
         farm->without_quorum = FARM_LOSES_ADDRESS;

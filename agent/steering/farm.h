@@ -34,9 +34,9 @@ bool farm_is_checked_by_one(const struct lyd_node *server);
 void farm_tell_members(struct agent *agent, const struct steering_key *key, bool is_so);
 
 /**
- * Return who_serves() for a guard, and adapt the farm to that. A guard relies on no new server, and
- * takes the results from the member that runs the checks. It also sees whether a VRRP
- * instance of `snapshot` needs the quorum. Core thread.
+ * Return who_serves() for a guard, and adapt the farm to that. A guard relies on no new server,
+ * counts the orders that are under way, and takes the results from the member that runs the checks.
+ * It also sees whether a VRRP instance of `snapshot` needs the quorum. Core thread.
  */
 struct farm_state farm_foresee(const struct agent *agent, const struct snapshot *snapshot,
                                const struct lyd_node *server, struct farm *farm);

@@ -3,8 +3,9 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
+#include "agent/steering/cover.h"
 #include "agent/steering/internal.h"
-#include "agent/steering/notices.h"
 #include "agent/transaction/confirmed.h"
 
 /* Whether running may not show yet what the one who said it knows. */
@@ -23,29 +24,62 @@ static bool goes_on_leaving(const struct steering *steering, const struct steeri
             !steering_is_enabled(steering->agent, &key));
 }
 
-static void forget_order(struct steering *steering, struct steering_record *record)
-{
-    static const struct steering_order none;
-    struct steering_key key = steering_record_key(record);
-    /* Else it would be known again if the same is configured anew before the next start. */
-    char target[ORDER_TARGET_SIZE];
-    steering_target_of_key(&key, target);
-    orders_forget(steering->orders, target);
-    shared_orders_forget(steering, target, steering_is_typed(steering->agent, &key));
-    uv_mutex_lock(&steering->lock);
-    steering_record_order(record, &none);
-    uv_mutex_unlock(&steering->lock);
-}
-
-/* The order of a deleted real server is discarded, but its connections stay. */
-static void begin_leaving(struct steering *steering, struct steering_record *record)
+/* The order would otherwise hold again if the same server were configured anew. */
+static void forget_own(struct steering *steering, const struct steering_record *record,
+                       enum steering_slot slot)
 {
     const struct steering_key key = steering_record_key(record);
-    const struct steering_order order = steering_next_leave();
-    char target[ORDER_TARGET_SIZE];
-    const struct order general = steering_general_order(&order);
-    steering_target_of_key(&key, target);
-    orders_set(steering->orders, target, &general, NULL, NULL);
+    const struct steering_target target = steering_slot_target(record, slot);
+    steering_drop_order(steering, &target, steering_is_typed(steering->agent, &key));
+}
+
+/* Forget the orders of a server that is gone. Return whether some stay since it may come back. */
+static bool check_orders(struct steering *steering, const struct steering_record *record)
+{
+    const struct agent *agent = steering->agent;
+    bool may_return = false;
+    for (enum steering_slot slot = 0; slot < SLOTS; slot++) {
+        const struct steering_order *order = record->own[slot];
+        const struct steering_target target = steering_slot_target(record, slot);
+        if (!order || (slot == SLOT_REMOVAL
+                           ? goes_on_leaving(steering, record)
+                           : steering_can_hold(agent, agent->running, &target, order) ||
+                                 steering_can_hold(agent, steering_typed(agent), &target, order)))
+            continue;
+        /* The rollback of a pending commit brings the server back, which must keep its orders. */
+        if (slot != SLOT_REMOVAL && confirmed_is_pending(agent->confirmed))
+            may_return = true;
+        else
+            forget_own(steering, record, slot);
+    }
+    return may_return;
+}
+
+/* Forget the teams' orders in a virtual server, or with NULL in each one that is gone. */
+static void forget_teams(struct steering *steering, const char *name)
+{
+    const struct agent *agent = steering->agent;
+    struct hash_table *teams = &steering->table.teams;
+    if (!name && teams->count &&
+        (confirmed_is_pending(agent->confirmed) || transactions_unsettled(agent->transactions))) {
+        steering->unconfirmed = true;
+        return;
+    }
+    for (struct steering_selector *at = hash_table_next(teams, NULL), *next; at; at = next) {
+        next = hash_table_next(teams, at);
+        if (name ? strcmp(name, at->virtual_server) != 0
+                 : lookup_node(agent->schema, steering_typed(agent), STEERING_SERVERS,
+                               at->virtual_server) != NULL)
+            continue;
+        AUTO_FREE char *word = xstrdup(at->word), *gone = xstrdup(at->virtual_server);
+        struct steering_target target = {at->source, word, .virtual_server = gone};
+        const bool has[] = {at->drain, at->weight}; /* The selector goes with its last order. */
+        for (size_t sort = 0; sort < COUNT(has); sort++) {
+            target.is_weight = sort;
+            if (has[sort])
+                steering_drop_order(steering, &target, false);
+        }
+    }
 }
 
 static void forget_verdict(struct steering *steering, struct steering_record *record)
@@ -62,41 +96,19 @@ static void check_record(struct steering *steering, struct steering_record *reco
 {
     struct steering_service *service = record->service;
     struct steering_key key = steering_record_key(record);
-    struct steering_order of_host;
-    const bool configured = steering_configured_in(server, &key);
-    const bool can_hold =
-        configured ||
-        steering_can_hold(steering->agent, steering_typed(steering->agent), &key, record->order);
-    bool leaves = record->order && record->order->kind == STEERING_ORDER_LEAVE;
-    bool keeps_order = leaves ? goes_on_leaving(steering, record) : can_hold;
-    keeps_order |=
-        record->order && record->order->host && steering_follows_host(steering->agent, &key);
-    /* The rollback of a pending commit brings the real server back, which must keep its order. */
-    const bool may_return = !keeps_order && !leaves && record->order &&
-                            confirmed_is_pending(steering->agent->confirmed);
-    keeps_order = keeps_order || may_return;
-    bool keeps_verdict = steering_verdict_is_empty(&record->verdict) || configured ||
-                         is_early(steering, record->unconfirmed);
-    if (!keeps_order && record->leaves_next && goes_on_leaving(steering, record)) {
-        begin_leaving(steering, record);
-        keeps_order = leaves = true;
-    }
-    if (!keeps_order && record->order && steering_drains(record->order))
-        notice_drain(steering->agent, &key, record->order->kind, "cancelled", record->connections);
-    if (!keeps_order)
-        forget_order(steering, record);
-    if (!keeps_order && steering_follows_host(steering->agent, &key) &&
-        hosts_order(steering, key.address, &of_host))
-        steering_set_order(steering->agent, &key, &of_host, NULL, NULL);
+    const bool had_orders = steering_record_has_orders(record);
+    const bool may_return = had_orders && check_orders(steering, record);
+    const bool keeps_verdict = steering_verdict_is_empty(&record->verdict) ||
+                               steering_configured_in(server, &key) ||
+                               is_early(steering, record->unconfirmed);
     if (!keeps_verdict)
         forget_verdict(steering, record);
     if (!transactions_unsettled(steering->agent->transactions))
         record->unconfirmed = may_return;
     steering->unconfirmed = steering->unconfirmed || may_return;
-    if (keeps_order && keeps_verdict && (configured || leaves))
+    if (keeps_verdict && !steering_record_is_empty(record))
         return;
     uv_mutex_lock(&steering->lock);
-    steering_skip_drain_if_elsewhere(steering, record);
     steering_tidy(steering, record);
     uv_mutex_unlock(&steering->lock);
     steering_note(steering, service);
@@ -110,6 +122,7 @@ static void check_service(struct steering *steering, struct steering_service *se
         next = record->next_of_service;
         check_record(steering, record, server);
     }
+    cover_follow_virtual(steering, service->name);
     if (!transactions_unsettled(steering->agent->transactions))
         service->unconfirmed = false;
     if (service->quorum_lost && !service->unconfirmed && !server) {
@@ -139,40 +152,65 @@ static void check_all(struct steering *steering, bool unconfirmed_alone)
 
 void steering_forget_of(struct steering *steering, const struct entry *server)
 {
-    struct steering_service *service =
-        steering_table_service(&steering->table, leaf_value(server->node, "name"));
+    const char *name = leaf_value(server->node, "name");
+    struct steering_service *service = steering_table_service(&steering->table, name);
+    if (!service && steering->changed_amid) {
+        uv_mutex_lock(&steering->lock);
+        service = steering_table_add_service(&steering->table, name);
+        uv_mutex_unlock(&steering->lock);
+    }
+    if (steering->changed_amid) /* The backends may have read the orders before that change. */
+        steering_note(steering, service);
     if (service)
         check_service(steering, service);
+    else
+        cover_follow_virtual(steering, name);
 }
 
 void steering_forget_orders(struct steering *steering, const char *name)
 {
     struct steering_service *service = steering_table_service(&steering->table, name);
+    forget_teams(steering, name);
     if (!service)
         return;
     for (struct steering_record *record = service->records, *next; record; record = next) {
         next = record->next_of_service;
-        if (record->order)
-            forget_order(steering, record);
+        for (enum steering_slot slot = 0; slot < SLOTS; slot++)
+            if (record->own[slot])
+                forget_own(steering, record, slot);
         uv_mutex_lock(&steering->lock);
+        steering_record_order(&steering->table, record, &(struct steering_order){0});
         steering_tidy(steering, record);
         uv_mutex_unlock(&steering->lock);
     }
+    state_file_changed(steering->drains);
     steering_note(steering, service);
 }
 
-static void check_changed(struct steering *steering, const struct change *change)
+static void forget_all(struct steering *steering)
 {
-    if (change->unit->list && !strcmp(change->unit->list->name, "virtual-server"))
-        steering_forget_of(steering, change->after ? change->after : change->before);
+    const struct agent *agent = steering->agent;
+    check_all(steering, false);
+    forget_teams(steering, NULL);
+    EACH_ENTRY(agent->schema, steering_typed(agent), STEERING_SERVERS, entry)
+        if (!steering_table_service(&steering->table, leaf_value(entry->node, "name")))
+            cover_follow_virtual(steering, leaf_value(entry->node, "name"));
 }
 
 void steering_forget(struct steering *steering, const struct change_set *changes)
 {
+    bool any_deleted = false;
     if (!changes)
-        check_all(steering, false);
-    for (size_t i = 0; changes && i < changes->count; i++)
-        check_changed(steering, &changes->changes[i]);
+        forget_all(steering);
+    for (size_t i = 0; changes && i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        if (strcmp(change->unit->path, STEERING_SERVERS) != 0)
+            continue;
+        steering_forget_of(steering, change->after ? change->after : change->before);
+        any_deleted |= !change->after;
+    }
+    if (any_deleted)
+        forget_teams(steering, NULL);
 }
 
 static void forget_unchecked(struct steering *steering, struct steering_service *service)
@@ -201,13 +239,17 @@ void steering_transaction_ended(void *arg, const struct change_set *changes)
 {
     struct steering *steering = arg;
     if (changes) {
-        steering_forget(steering, changes);
         steering_maintain(steering, changes, false);
+        steering_forget(steering, changes);
     }
-    if (!steering->unconfirmed || transactions_unsettled(steering->agent->transactions))
+    if (transactions_unsettled(steering->agent->transactions))
+        return;
+    steering->changed_amid = false;
+    if (!steering->unconfirmed)
         return;
     steering->unconfirmed = false;
     check_all(steering, true);
+    forget_teams(steering, NULL);
 }
 
 void steering_typed_changed(void *arg, const struct change_set *changes)

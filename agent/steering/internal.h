@@ -11,10 +11,14 @@
 #include "agent/steering/shared.h"
 #include "agent/steering/standing.h"
 #include "agent/steering/store.h"
+#include "agent/steering/target.h"
 #include "agent/steering/ways.h"
 #include "agent/transaction/renames.h"
 #include "agent/transaction/transaction.h"
 #include "base/state_file.h"
+
+/** The schema path of the virtual servers. */
+#define STEERING_SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /**
  * A named value that one backend publishes for others to act on, such as the role of a VRRP
@@ -57,21 +61,6 @@ enum host_mark {
     HOST_MAINTENANCE = 2, /**< The maintenance of a member has ordered the drain. */
 };
 
-/** A host that an operator has ordered to drain. */
-struct host {
-    char address[STEERING_ADDRESS_SIZE];
-    struct order order;
-    int64_t question; /**< The drain's question to the other members (progress_ask()). */
-    bool told;        /**< It has been reported that the host has drained. */
-};
-
-/** The hosts that operators have ordered to drain (hosts.c). */
-struct hosts {
-    struct orders *orders;
-    struct host *hosts; /**< Owned. Only the core thread writes it, with steering->lock held. */
-    size_t count, room;
-};
-
 /**
  * The state of an urgent write of the health check results to disk, which does not wait to batch
  * further changes (verdicts.c).
@@ -88,7 +77,10 @@ struct steering_haste {
  * backends have applied them (replies.c).
  */
 struct replies {
-    struct backend_call **calls; /**< The array is owned. */
+    struct reply {
+        void (*send)(void *arg);
+        void *arg;
+    } *all; /**< The array is owned. */
     size_t count, room;
 };
 
@@ -116,10 +108,17 @@ struct steering {
     struct standing standing;
     const struct connection_table_sender *table_sender; /**< Borrowed, or NULL. */
 
-    struct ways *ways;     /**< Owned. */
-    struct orders *orders; /**< The stored operators' orders on real servers, such as drains. */
-    struct hosts hosts;
-    struct member_drain *member_drain; /**< The drains of this member's maintenance. Owned. */
+    struct ways *ways;                   /**< Owned. */
+    struct orders *stored[ORDER_SCOPES]; /**< The orders, each under its target. Owned. */
+    struct state_file *drains;           /**< The file of the drains' progress. */
+    uint64_t order_generation;           /**< See steering_order_generation(). */
+    json_int_t serial;                   /**< Numbers this node's questions and claims. */
+    struct question *questions;          /**< Those that wait for answers (questions.h). Owned. */
+    struct giving *waiting;              /**< The calls that wait for their next look (waits.c). */
+    struct claim *claims;                /**< The orders that are under way (underway.h). Owned. */
+    struct snapshot *expected;           /**< See underway_expect_commit(). A reference, or NULL. */
+    uint64_t expected_until;             /**< By uv_now(). */
+    struct member_drain *member_drain;   /**< The drains of this member's maintenance. Owned. */
     struct replies replies;
     /**
      * The operators' orders on real servers and hosts, as shared with the device group. NULL until
@@ -137,8 +136,17 @@ struct steering {
      * configuration afterwards (steering_is_unconfirmed()).
      */
     bool unconfirmed;
+    /** An order has changed during a transaction, whose new servers have no records yet. */
+    bool changed_amid;
+    bool starting; /**< The stored orders are being read. */
     bool stopping;
 };
+
+/** Return this node's number in its group, or 0. */
+static inline uint32_t steering_self(const struct steering *steering)
+{
+    return steering->agent->group ? group_self(steering->agent->group) : 0;
+}
 
 /* The following functions are in changes.c. */
 
@@ -162,43 +170,75 @@ void steering_tidy(struct steering *steering, struct steering_record *record);
 
 /* The following functions are in orders.c. */
 
-/** Load the stored operators' orders on real servers, such as drains. */
+/** Load the stored orders into the table. The servers do not follow them yet. */
 void steering_orders_open(struct steering *steering);
 
-/**
- * Return whether an operator gave this order (an override such as a drain) directly for the real
- * server. The result is false for an order that comes from a drain of the whole host or from the
- * configuration.
- */
-static inline bool steering_is_operators(const struct steering_order *order)
-{
-    return order->kind && order->kind != STEERING_ORDER_LEAVE && !order->configured && !order->host;
-}
+/** Store the orders that are not on disk yet, and close their files. */
+void steering_orders_close(struct steering *steering);
 
-/** Convert a struct steering_order to the generic struct order of agent/orders. */
-struct order steering_general_order(const struct steering_order *order);
+/** Convert an order to the form in which a scope stores it, or back. */
+[[nodiscard]] struct order steering_general_order(enum order_scope scope,
+                                                  const struct steering_order *order);
+[[nodiscard]] struct steering_order steering_own_order(enum order_scope scope,
+                                                       const struct order *general);
 
-/**
- * If only other members have a record's real server, mark this node's part of its drain as
- * finished. Call it with steering->lock held.
- */
-void steering_skip_drain_if_elsewhere(struct steering *steering, struct steering_record *record);
+/** Return the order that is stored under a target, or NULL. The result is borrowed. */
+const struct steering_order *steering_find_order(const struct steering *steering,
+                                                 const struct steering_target *target);
+
+/** Return the target of one of a record's own orders. It borrows the record's strings. */
+struct steering_target steering_slot_target(const struct steering_record *record,
+                                            enum steering_slot slot);
 
 /**
- * Return the order that is in force on a sorry server, or NULL. The result is borrowed, or is
- * `buffer`. Call it with steering->lock held. In reading.c.
+ * Discard the order of a target that is gone, without an event. The servers do not follow yet.
+ * @param is_elsewhere Other members still have the target, and keep the order.
  */
-const struct steering_order *steering_find_sorry_order(const struct steering *steering,
-                                                       struct steering_key key,
-                                                       struct steering_order *buffer);
+void steering_drop_order(struct steering *steering, const struct steering_target *target,
+                         bool is_elsewhere);
+
+/* The following functions are in drains.c. */
+
+/** Read the stored progress of the drains. Call it after steering_orders_open(). */
+void drains_open(struct steering *steering);
+
+/** Return whether the file of the drains has a line for this order in force. */
+bool drains_keeps(const struct steering_order *order);
+
+/** Take an order in force from before a restart or a rename, until cover.c derives it anew. */
+void drains_recall(struct steering *steering, const struct steering_key *key,
+                   const struct steering_order *order);
+
+/* The following functions are in state.c. Any thread. */
+
+/** Add the orders of a virtual server's servers to `copy`, which is a copy of the entry's node. */
+enum outcome steering_add_orders(struct steering *steering, const struct entry *entry,
+                                 struct lyd_node *copy, struct error *err);
+
+/** Fill the container tag-orders. */
+void steering_add_tags(struct steering *steering, struct lyd_node *node);
+
+/** Copies of the orders of all tags, by tag and by date. */
+struct tag_orders {
+    struct tag_order {
+        char *tag, *virtual_server; /**< Owned. The second is "" for a wide order. */
+        struct steering_order order;
+        bool goes_on; /**< It is the team's order before it, in one more virtual server. */
+    } *all;
+    size_t count, room;
+};
+
+/** Fill such a list, and free what it owns. */
+void tag_orders_read(struct steering *steering, struct tag_orders *list);
+void tag_orders_clear(struct tag_orders *list);
 
 /* The following functions are in replies.c. */
 
 /**
- * Complete a call with DONE as soon as all subscribed backends (struct steering_follower) have
- * applied the pending changes.
+ * Call `send` as soon as all subscribed backends (struct steering_follower) have applied the
+ * pending changes.
  */
-void replies_add(struct steering *steering, struct backend_call *call);
+void replies_add(struct steering *steering, void (*send)(void *arg), void *arg);
 
 /**
  * Complete the calls from replies_add() whose changes the backends have applied. During shutdown,
@@ -210,7 +250,7 @@ void replies_send(struct steering *steering);
 
 /**
  * Drop the check results and operators' orders of servers that are no longer in the running
- * configuration.
+ * configuration, and let the other servers follow the orders that cover them now.
  * @param changes The configuration changes to examine. If NULL, all known servers are examined.
  */
 void steering_forget(struct steering *steering, const struct change_set *changes);
@@ -268,33 +308,25 @@ void workplaces_announce_drain_change(const struct steering *steering);
 
 /* The following functions are in hosts.c. */
 
-/** Load the stored operators' orders to drain hosts. */
-void hosts_open(struct steering *steering);
+/** Return the wide drain of a host, or NULL. Core thread, or with steering->lock held. */
+struct steering_selector *hosts_find_drain(const struct steering *steering, const char *address);
 
-/**
- * If an operator has ordered the host with this address to drain, fill `order` with the drain that
- * the host's real servers inherit. It applies to a real server that has no other order.
- * @return Whether the host has such an order.
- */
-bool hosts_order(const struct steering *steering, const char *address,
-                 struct steering_order *order);
+/** Likewise, return the host after `host`, or the first one after NULL. */
+struct steering_selector *hosts_next_drain(const struct steering *steering,
+                                           const struct steering_selector *host);
 
-/**
- * Return whether a drain of the whole host replaces `order`, an operator's override for one of the
- * host's real servers. The drain does so if it is at least as recent as `order`, and `order` does
- * not already keep clients away.
- */
-bool hosts_overrule(const struct steering *steering, const char *address,
-                    const struct steering_order *order);
+/** Follow the beginning or the end of a host's wide drain. */
+void hosts_follow(struct steering *steering, const char *address, enum order_cause cause);
 
-/**
- * In a device group, date a new order on a real server after its host's drain, or a host's new
- * drain after the orders that it replaces. Those may come from a clock that is ahead, and the
- * members of all releases compare the dates. A duration keeps its length.
- */
-void hosts_date_real(const struct steering *steering, const char *address,
-                     struct steering_order *order);
-void hosts_date_drain(const struct steering *steering, const char *address, struct order *drain);
+/** How far the drain of several servers has come. */
+struct host_progress {
+    uint64_t all, drained; /**< Real servers. */
+    struct drain_progress sum;
+};
+
+/** Return a host's progress in the whole group. Core thread, or with steering->lock held. */
+struct host_progress hosts_progress(const struct steering *steering,
+                                    const struct steering_selector *host);
 
 /**
  * Report the hosts that have finished draining. Call it once per iteration of the event loop, if
@@ -310,13 +342,6 @@ json_t *hosts_list_draining(const struct steering *steering);
 
 /** Add the state of all host drains to the YANG container host-orders. Any thread. */
 void hosts_read(struct steering *steering, struct lyd_node *node);
-
-/** Return whether a host has an order, or one that still waits for the disk. */
-bool hosts_have_order(const struct steering *steering, const char *address);
-
-/** The handlers of the rpcs that drain and resume a host, for a user who may order any host. */
-void hosts_drain(struct backend *backend, struct backend_call *call);
-void hosts_resume(struct backend *backend, struct backend_call *call);
 
 /* The following functions are in serving.c. */
 
@@ -343,6 +368,9 @@ void serving_prepare(struct backend *backend, struct backend_step *step);
 
 /** Record that the transaction has ended. This is the `release` of struct backend_ops. */
 void serving_release(struct backend *backend, void *plan);
+
+/** Return the changes of the newest such transaction that is no dry run, or NULL. Borrowed. */
+const struct change_set *serving_newest_commit(const struct steering *steering);
 
 /**
  * Handle the YANG actions `serve`, `stand-by` and `release` of a virtual server, and the rpc that
@@ -371,17 +399,11 @@ void serving_add_state(struct steering *steering, struct lyd_node *server);
 /* The following functions are in maintenance.c. */
 
 /**
- * Apply the maintenance settings of real servers, such as drains, that a transaction has
- * configured. The running configuration must already include the transaction.
+ * Report the settings maintenance that a transaction has changed, and let each outrank an earlier
+ * force-up. The running configuration must already include the transaction.
  * @param elsewhere The changes are those of steering_typed(). Skip this node's real servers.
  */
 void steering_maintain(struct steering *steering, const struct change_set *changes, bool elsewhere);
-
-/**
- * Apply all maintenance settings of real servers, such as drains, in the running configuration.
- * Call it at start-up.
- */
-void steering_maintain_all(struct steering *steering);
 
 /* The following functions are in configured.c. */
 
@@ -394,14 +416,13 @@ bool steering_is_configured(const struct agent *agent, const struct steering_key
 /** Return the virtual server that this node has under a name, or NULL. Borrowed. */
 const struct lyd_node *steering_find_virtual(const struct agent *agent, const char *name);
 
-/**
- * Return whether the key of an order belongs to a checked sorry server of `server`, and to no real
- * server. Any thread.
- */
-bool steering_is_only_sorry(const struct lyd_node *server, const struct steering_key *key);
+/** Return the key under which a real server or a sorry server has its orders. Any thread. */
+struct steering_key steering_order_key(const struct lyd_node *node);
 
-/** Likewise, for this node's virtual server. Such a key follows the order of its host. */
-bool steering_follows_host(const struct agent *agent, const struct steering_key *key);
+/** Return the real server of such a key in a snapshot, or else its sorry server, or NULL. */
+const struct lyd_node *steering_find_server(const struct agent *agent,
+                                            const struct snapshot *snapshot,
+                                            const struct steering_key *key);
 
 /** Return the running datastore, which has the real servers of all members. Borrowed. */
 const struct snapshot *steering_typed(const struct agent *agent);
@@ -412,13 +433,9 @@ const struct snapshot *steering_typed(const struct agent *agent);
  */
 bool steering_is_typed(const struct agent *agent, const struct steering_key *key);
 
-/**
- * Return whether a snapshot has the server for which an order is. An order for a selection can also
- * be for a sorry server.
- * @param order May be NULL.
- */
+/** Return whether a snapshot has the server or the virtual server that an order needs. */
 bool steering_can_hold(const struct agent *agent, const struct snapshot *snapshot,
-                       const struct steering_key *key, const struct steering_order *order);
+                       const struct steering_target *target, const struct steering_order *order);
 
 /**
  * Return whether updates, such as check results, are accepted for the server that `key` identifies.
@@ -448,12 +465,6 @@ struct steering_record *steering_record_for(struct steering *steering,
  * NULL.
  */
 struct steering_order steering_order_in(const struct lyd_node *real);
-
-/** Return whether a real server is configured on this node, with "enabled" set to false. */
-bool steering_is_disabled(const struct agent *agent, const struct steering_key *key);
-
-/** Return the order under which a removed server keeps its connections after another order. */
-struct steering_order steering_next_leave(void);
 
 /**
  * Return whether the server that `key` identifies is configured and enabled, and this node serves

@@ -3,7 +3,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { STANDS_BY, FORCED_UP, FORCED_DOWN, DRAINING, DRAINED, WEIGHTED, HOST_DRAIN };
+#include "base/alloc.h"
+#include "base/cleanup.h"
+
+enum { STANDS_BY, FORCED_UP, FORCED_DOWN, DRAINING, DRAINED, WEIGHTED, HOST_DRAIN, TAG_ORDER };
 
 static const struct condition_kind kinds[] = {
     [STANDS_BY] = {"stand-by", "stands by", .nature = CONDITION_ORDERED, .readiness = READINESS_NOT,
@@ -14,6 +17,7 @@ static const struct condition_kind kinds[] = {
     [DRAINED] = {"real-server-drained", "drained", .nature = CONDITION_ORDERED},
     [WEIGHTED] = {"override-weight", "override-weight", .nature = CONDITION_ORDERED},
     [HOST_DRAIN] = {"host-drain", "drain", .nature = CONDITION_ORDERED},
+    [TAG_ORDER] = {"tag-order", "ordered", .nature = CONDITION_ORDERED},
 };
 
 const struct condition_table steering_conditions = CONDITION_TABLE(kinds);
@@ -45,13 +49,15 @@ void steering_judge_real(const struct steering_key *key, const struct steering_o
              "/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
              "/%s[address='%s'][port='%" PRIu16 "']",
              key->virtual_server, steering_list_of(key), key->address, key->port);
-    judgement_add(judgement, kind, resource, "%s%s by %s%s%s.", phrases[kind],
-                  order->host ? " with its host" : "",
-                  order->configured || !*order->owner ? "the configuration" : order->owner,
-                  *order->reason ? ": " : "", order->reason);
+    judgement_add(
+        judgement, kind, resource, "%s%s by %s%s%s.", phrases[kind],
+        order->source == STEERING_OF_HOST || order->source == STEERING_OF_MEMBER ? " with its host"
+                                                                                 : "",
+        order->source == STEERING_OF_SETTING || !*order->owner ? "the configuration" : order->owner,
+        *order->reason ? ": " : "", order->reason);
 }
 
-void steering_judge_host(const char *address, const struct order *order,
+void steering_judge_host(const char *address, const struct steering_order *order,
                          struct judgement *judgement)
 {
     char resource[256];
@@ -61,4 +67,18 @@ void steering_judge_host(const char *address, const struct order *order,
                   "Drain ordered by %s%s%s. New real servers with this address get no clients "
                   "until 'noria resume --host %s'.",
                   order->owner, *order->reason ? ": " : "", order->reason, address);
+}
+
+void steering_judge_tag(const char *tag, const struct steering_order *order,
+                        struct judgement *judgement)
+{
+    AUTO_FREE char *resource = xformat("/noria-operations:tag-orders/tag[name='%s']", tag);
+    AUTO_FREE char *what = order->kind == STEERING_ORDER_WEIGHT
+                               ? xformat("Weight %" PRId32, order->weight)
+                               : xstrdup("Drain");
+    judgement_add(judgement, TAG_ORDER, resource,
+                  "%s ordered by %s%s%s. It covers each server %swith this tag until 'noria resume "
+                  "--tag %s'.",
+                  what, order->owner, *order->reason ? ": " : "", order->reason,
+                  order->is_team ? "of the team " : "", tag);
 }

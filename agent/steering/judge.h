@@ -28,7 +28,11 @@ void steering_judge_real(const struct steering_key *key, const struct steering_o
                          struct judgement *judgement);
 
 /** Add to `judgement` the status condition for a host's drain that no real server shows. */
-void steering_judge_host(const char *address, const struct order *order,
+void steering_judge_host(const char *address, const struct steering_order *order,
                          struct judgement *judgement);
+
+/** Add to `judgement` the status condition for one order of a tag. */
+void steering_judge_tag(const char *tag, const struct steering_order *order,
+                        struct judgement *judgement);
 
 #endif

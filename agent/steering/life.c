@@ -4,8 +4,11 @@
 #include <stdlib.h>
 
 #include "agent/orders/starts.h"
+#include "agent/steering/giving.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/member_drain.h"
+#include "agent/steering/questions.h"
+#include "agent/steering/underway.h"
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -19,7 +22,6 @@ static void closed(uv_handle_t *turn)
 {
     struct steering *steering = turn->data;
     steering_table_clear(&steering->table);
-    free(steering->hosts.hosts);
     progress_clear(&steering->progress);
     standing_clear(&steering->standing);
     ways_close(steering->ways);
@@ -80,12 +82,14 @@ void steering_start(struct agent *agent)
     steering->ways = ways_open(agent->options.run_dir);
     serving_open(steering);
     order_starts_open(&agent->loop, agent->options.state_dir);
+    steering->serial = clock_now(); /* No answer from before a restart matches a new question. */
+    steering->starting = true;
     steering_orders_open(steering);
-    hosts_open(steering);
+    drains_open(steering);
     steering->verdicts =
         state_file_open(&verdicts, &agent->loop, agent->options.state_dir, steering);
     steering_forget(steering, NULL);
-    steering_maintain_all(steering);
+    steering->starting = false;
     steering->typed_differed = steering_typed(agent) != agent->running;
     steering->transactions =
         (struct transactions_follower){.ended = steering_transaction_ended, .arg = steering};
@@ -109,11 +113,14 @@ void steering_stop(struct agent *agent)
         return;
     steering->stopping = true;
     member_drain_close(steering);
+    questions_review(steering);
+    waits_stop(steering);
     replies_send(steering);
     serving_close(steering);
-    orders_close(steering->orders);
-    orders_close(steering->hosts.orders);
+    steering_orders_close(steering);
     shared_orders_close(steering);
+    underway_clear(steering);
+    state_file_close(steering->drains);
     state_file_close(steering->verdicts);
     order_starts_close();
     transactions_unfollow(agent->transactions, &steering->transactions);

@@ -10,7 +10,9 @@
 #include "agent/datastore/lookup.h"
 #include "agent/group/fixed_addresses.h"
 #include "agent/readiness/readiness.h"
+#include "agent/steering/cover.h"
 #include "agent/steering/drain_guard.h"
+#include "agent/steering/giving.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/serving.h"
 #include "base/clock.h"
@@ -151,23 +153,26 @@ static bool are_own_servers_down(void *arg)
 
 /* Giving and ending the orders. */
 
-static bool is_ordered_by(const struct order *order, const char *member)
+/* @param order May be NULL. */
+static bool is_ordered_by(const struct steering_order *order, const char *member)
 {
     char reason[ORDER_REASON_SIZE];
     snprintf(reason, sizeof reason, REASON "%s", member);
-    return order->marks & HOST_MAINTENANCE && !strcmp(order->reason, reason);
+    return order && order->source == STEERING_OF_MEMBER && !strcmp(order->reason, reason);
 }
 
 /* Whether only this member's maintenance keeps clients from a real server. */
 static bool is_spare(struct steering *steering, const char *server, const struct lyd_node *real)
 {
     const struct steering_key key = steering_key_of(real, server);
-    struct steering_server known;
-    struct order order;
-    steering_read(steering->agent, &key, &known);
-    orders_read(steering->hosts.orders, key.address, &order);
-    return is_ordered_by(&order, steering->progress.self) &&
-           known.verdict.health != STEERING_DOWN && !leaf_is(real, "enabled", "false");
+    CLEANUP(cover_clear) struct cover cover = {0};
+    size_t ours = 0, others = 0;
+    cover_read(steering, key, real, &cover);
+    for (size_t i = 0; i < cover.count; i++)
+        if (steering_takes_out(cover.orders[i]->kind))
+            ++*(is_ordered_by(cover.orders[i], steering->progress.self) ? &ours : &others);
+    return ours && !others && !(cover.record && cover.record->verdict.health == STEERING_DOWN) &&
+           !leaf_is(real, "enabled", "false");
 }
 
 static void list_spare_servers(void *arg, json_t *names)
@@ -189,37 +194,44 @@ static void list_spare_servers(void *arg, json_t *names)
     }
 }
 
-static void begin_drains(const struct member_drain *drain, const struct order *duty)
+static void begin_drain(struct steering *steering, const char *address, const struct order *duty)
 {
-    struct steering *steering = drain->steering;
-    struct order order = {.kind = HOST_DRAIN, .marks = HOST_MAINTENANCE, .since = clock_now()};
-    struct steering_order held;
-    const char *address;
-    const json_t *unused;
+    struct steering_order order = {STEERING_ORDER_DRAIN, STEERING_OF_MEMBER, .since = clock_now()};
+    CLEANUP(selection_clear) struct selection selection;
     memcpy(order.owner, duty->owner, sizeof order.owner);
     snprintf(order.reason, sizeof order.reason, REASON "%s", steering->progress.self);
+    selection_find(steering->agent->schema, steering_typed(steering->agent),
+                   &(struct steering_target){.source = STEERING_OF_HOST, .word = address},
+                   &selection);
+    giving_date(steering, &selection, &order);
+    const struct order general = steering_general_order(ORDER_ON_HOST, &order);
+    shared_orders_impose(steering, ORDER_ON_HOST, address, &general);
+}
+
+static void begin_drains(const struct member_drain *drain, const struct order *duty)
+{
+    const char *address;
+    const json_t *unused;
     json_object_foreach(drain->hosts, address, unused)
     {
-        if (hosts_order(steering, address, &held))
-            continue;
-        hosts_date_drain(steering, address, &order);
-        shared_orders_impose(steering, ORDER_ON_HOST, address, &order);
+        if (!hosts_find_drain(drain->steering, address))
+            begin_drain(drain->steering, address, duty);
     }
 }
 
 /* A node that has left its group ends the drains of all members, since it hears no take-back. */
 static void end_drains(struct steering *steering)
 {
-    const char *self = steering->progress.self;
     const bool alone =
         !group_self(steering->agent->group) && !group_is_unreadable(steering->agent->group);
-    for (size_t i = steering->hosts.count; i--;) {
-        const struct host host = steering->hosts.hosts[i]; /* The end overwrites the element. */
-        const struct order end = {.since = clock_now(), .owner = "take-back"};
-        if (alone && host.order.marks & HOST_MAINTENANCE)
-            orders_set(steering->hosts.orders, host.address, &end, NULL, NULL);
-        else if (is_ordered_by(&host.order, self))
-            shared_orders_impose(steering, ORDER_ON_HOST, host.address, &end);
+    const struct order end = {.since = clock_now(), .owner = "take-back"};
+    for (const struct steering_selector *host = hosts_next_drain(steering, NULL), *next; host;
+         host = next) {
+        next = hosts_next_drain(steering, host);
+        AUTO_FREE char *address = xstrdup(host->word); /* The end frees the selector. */
+        if ((alone && host->drain->source == STEERING_OF_MEMBER) ||
+            is_ordered_by(host->drain, steering->progress.self))
+            shared_orders_impose(steering, ORDER_ON_HOST, address, &end);
     }
 }
 
@@ -228,11 +240,10 @@ bool member_drain_outlasts(const struct steering *steering, const char *address,
 {
     struct agent *agent = steering->agent;
     struct group_member members[GROUP_MEMBERS_MAX];
-    const size_t count = agent->group ? group_members(agent->group, members) : 0;
-    struct order order;
-    orders_read(steering->hosts.orders, address, &order);
+    const struct steering_selector *host = hosts_find_drain(steering, address);
+    const size_t count = agent->group && host ? group_members(agent->group, members) : 0;
     for (const struct group_member *member = members; member < members + count; member++)
-        if (member->present && is_ordered_by(&order, member->name) &&
+        if (member->present && is_ordered_by(host->drain, member->name) &&
             readiness_member_in_maintenance(agent, member->name)) {
             state_add(reply, "maintenance-of", member->name);
             return true;

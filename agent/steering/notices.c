@@ -6,7 +6,6 @@
 #include <inttypes.h>
 
 #include "agent/core/agent.h"
-#include "agent/datastore/lookup.h"
 #include "agent/event/builder.h"
 #include "base/log.h"
 
@@ -44,16 +43,16 @@ void notice_order(struct agent *agent, const struct steering_key *key,
     emit_order(agent, begin(agent, "order-change", key), order, owner);
 }
 
-void notice_selection(struct agent *agent, const struct lyd_node *request, json_t *reached,
+void notice_selection(struct agent *agent, const struct steering_target *target, json_t *reached,
                       const struct steering_order *order, const char *owner)
 {
-    const char *by = order->selector == STEERING_BY_TAG ? "tag" : "address", *name;
+    const char *by = target->source == STEERING_OF_TAG ? "tag" : "address", *name;
     const json_t *unused;
-    log_notice(AREA_STEERING, "the servers with the %s %s: order %s by %s%s%s", by,
-               leaf_value(request, by), steering_order_name(order->kind), owner,
+    log_notice(AREA_STEERING, "the servers with the %s %s: order %s by %s%s%s", by, target->word,
+               steering_order_name(order->kind), owner ? owner : "the end of its time",
                *order->reason ? ": " : "", order->reason);
     struct lyd_node *notice = notice_new(agent, "noria-operations", "order-change");
-    notice_add(notice, by, leaf_value(request, by));
+    notice_add(notice, by, target->word);
     json_object_foreach(reached, name, unused) notice_add(notice, "reached", name);
     emit_order(agent, notice, order, owner);
 }

@@ -9,7 +9,7 @@
 
 #include <jansson.h>
 
-#include "agent/steering/steering.h"
+#include "agent/steering/target.h"
 
 /**
  * Emit the notification order-change, which reports that an operator's order on a real server, such
@@ -23,10 +23,9 @@ void notice_order(struct agent *agent, const struct steering_key *key,
 
 /**
  * Like notice_order(), but once for all servers of a tag or an address.
- * @param request The rpc, with its input "tag" or "address".
- * @param reached Its keys are the virtual servers in which the order has changed a server.
+ * @param reached Its keys are the virtual servers in which the order covers a server.
  */
-void notice_selection(struct agent *agent, const struct lyd_node *request, json_t *reached,
+void notice_selection(struct agent *agent, const struct steering_target *target, json_t *reached,
                       const struct steering_order *order, const char *owner);
 
 /**

@@ -184,10 +184,18 @@ void order_book_prune(struct order_book *book, int64_t before)
     }
 }
 
+size_t order_book_size(const struct order_book *book)
+{
+    size_t size = 0;
+    for (size_t scope = 0; scope < ORDER_SCOPES; scope++)
+        size += book->pages[scope].count;
+    return size;
+}
+
 void order_book_trim(struct order_book *book, int64_t now)
 {
     for (int64_t weeks = 512; weeks; weeks /= 2)
-        if (book->pages[ORDER_ON_HOST].count + book->pages[ORDER_ON_REAL].count > PAGES_KEPT)
+        if (order_book_size(book) > PAGES_KEPT)
             order_book_prune(book, now - weeks * WEEK);
 }
 

@@ -2,7 +2,7 @@
  * The order book records the operators' orders (temporary overrides, such as drains) that were
  * given on the members of a device group.
  *
- * The book has a page for each target, which is a real server or a host. Each page has a slot for
+ * The book has a page for each target, such as a real server or a tag. Each page has a slot for
  * each member, which holds that member's latest order or revocation. A new order or revocation
  * revokes exactly the orders that its member knew of. Books are merged slot by slot, and the result
  * does not depend on the sequence of merges. Among the orders that nobody has revoked, the most
@@ -19,10 +19,15 @@
 #include "base/hash_table.h"
 
 /**
- * What an operator's order, such as a drain, applies to: a whole host or one real server. Orders
- * are applied in the sequence of this enum. The values are part of the group protocol.
+ * The kinds of targets (target.h). Each has its own state file. Orders are applied in the sequence
+ * of this enum. The values are part of the group protocol.
  */
-enum order_scope { ORDER_ON_HOST, ORDER_ON_REAL, ORDER_SCOPES };
+enum order_scope {
+    ORDER_ON_HOST, /**< The wide drain of a host. */
+    ORDER_ON_REAL, /**< The order on the service of one real server. */
+    ORDER_ON_MORE, /**< Weights, and the orders of tags and teams. Release 0.8.0 skips these. */
+    ORDER_SCOPES,
+};
 
 /**
  * The state of an operator's order, such as a drain, in the device group. The state can only move
@@ -31,8 +36,8 @@ enum order_scope { ORDER_ON_HOST, ORDER_ON_REAL, ORDER_SCOPES };
 enum order_fate {
     ORDER_LIVE,
     /**
-     * The order has ended without an operator's word: it has expired, or a commit or a drain of the
-     * host has replaced it. Each member ends it as soon as that member has the group's commits.
+     * The order has ended without an operator's word: it has expired, or a commit has deleted its
+     * target. Each member ends it as soon as that member has the group's commits.
      */
     ORDER_LAPSED,
     ORDER_REVOKED, /**< Somebody has revoked the order, or given another one. */
@@ -129,6 +134,9 @@ void order_book_prune(struct order_book *book, int64_t before);
  * from a snapshot would otherwise revive them.
  */
 void order_book_trim(struct order_book *book, int64_t now);
+
+/** Return the number of pages. */
+[[nodiscard]] size_t order_book_size(const struct order_book *book);
 
 /** Free what a book owns, and empty it. */
 void order_book_clear(struct order_book *book);

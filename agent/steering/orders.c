@@ -1,171 +1,28 @@
 /*
- * Orders on real servers (agent/orders/orders.h): what holds in the table, and drains.
+ * The stored orders (agent/orders/orders.h), each under its target. There is one set of them for
+ * each enum order_scope. This file puts them into the table, where cover.c finds them.
  */
 #include <string.h>
 
+#include "agent/orders/metrics.h"
 #include "agent/orders/term.h"
+#include "agent/steering/cover.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
-#include "agent/transaction/transaction.h"
-#include "base/log.h"
 #include "base/string_match.h"
 
-/* How often a drain that waits is told of, in nanoseconds. */
-#define TELL_EVERY (10 * UINT64_C(1000000000))
-
-/* Marks of an order. Files have them. */
-enum { DRAINED = 1, CONFIGURED = 2, TIES = 4, HOST = 8, YIELDS = 16, BY_TAG = 32, BY_ADDRESS = 64 };
-#define TAG_SHIFT 16 /* The upper half of the marks is the hash of a tag. */
-
-struct order steering_general_order(const struct steering_order *order)
-{
-    struct order general = {.kind = order->kind,
-                            .value = order->drained ? order->cut : order->weight,
-                            .since = order->since,
-                            .until = order->until};
-    general.marks = (order->drained ? DRAINED : 0) | (order->configured ? CONFIGURED : 0) |
-                    (order->ties ? TIES : 0) | (order->host ? HOST : 0) |
-                    (order->yields ? YIELDS : 0) |
-                    (order->selector == STEERING_BY_TAG ? BY_TAG : 0) |
-                    (order->selector == STEERING_BY_ADDRESS ? BY_ADDRESS : 0) |
-                    (uint32_t)order->tag_hash << TAG_SHIFT;
-    memcpy(general.owner, order->owner, sizeof(general.owner));
-    memcpy(general.reason, order->reason, sizeof(general.reason));
-    return general;
-}
-
-static struct steering_order own_order(const struct order *general)
-{
-    struct steering_order order = {.kind = (enum steering_order_kind)general->kind,
-                                   .weight = general->marks & DRAINED ? 0 : general->value,
-                                   .cut = general->marks & DRAINED ? general->value : 0,
-                                   .drained = general->marks & DRAINED,
-                                   .configured = general->marks & CONFIGURED,
-                                   .ties = general->marks & TIES,
-                                   .host = general->marks & HOST,
-                                   .yields = general->marks & YIELDS,
-                                   .selector = general->marks & BY_TAG       ? STEERING_BY_TAG
-                                               : general->marks & BY_ADDRESS ? STEERING_BY_ADDRESS
-                                                                             : STEERING_BY_NAME,
-                                   .tag_hash = (uint16_t)(general->marks >> TAG_SHIFT),
-                                   .since = general->since,
-                                   .until = general->until};
-    memcpy(order.owner, general->owner, sizeof(order.owner));
-    memcpy(order.reason, general->reason, sizeof(order.reason));
-    return order;
-}
-
-static bool drains_elsewhere(const struct agent *agent, const struct steering_key *key,
-                             const struct steering_order *order)
-{
-    return order->kind == STEERING_ORDER_DRAIN &&
-           !steering_can_hold(agent, agent->running, key, order) &&
-           steering_can_hold(agent, steering_typed(agent), key, order);
-}
-
-/* Tell what an order does to the drain that it ends, and of the drain that it begins. */
-static void tell_drain(struct agent *agent, struct steering_record *record,
-                       const struct steering_order *order)
-{
-    struct steering_key key = steering_record_key(record);
-    const struct steering_order *before = record->order;
-    if (before && steering_drains(before) && !record->ended)
-        notice_drain(agent, &key, before->kind, "cancelled", record->connections);
-    record->ended = false;
-    if (!steering_drains(order) || drains_elsewhere(agent, &key, order))
-        return;
-    record->told = uv_hrtime();
-    notice_drain(agent, &key, order->kind, "started", -1);
-}
-
-void steering_skip_drain_if_elsewhere(struct steering *steering, struct steering_record *record)
-{
-    const struct steering_key key = steering_record_key(record);
-    if (record->order && drains_elsewhere(steering->agent, &key, record->order))
-        record->order->drained = true;
-}
-
-static bool put_order(struct steering *steering, const struct steering_key *key,
-                      const struct steering_order *order)
-{
-    struct steering_record *record = steering_record_for(steering, key);
-    if (!record)
-        return false;
-    struct steering_service *service = record->service;
-    /* A server leaves before running shows that it is gone. */
-    if (order->kind == STEERING_ORDER_LEAVE)
-        record->unconfirmed = steering_is_unconfirmed(steering);
-    tell_drain(steering->agent, record, order);
-    record->leaves_next = steering_keeps_connections(order) &&
-                          order->kind != STEERING_ORDER_LEAVE &&
-                          (record->leaves_next || (record->order && record->order->yields));
-    uv_mutex_lock(&steering->lock);
-    if (order->kind == STEERING_ORDER_DRAIN && !order->drained)
-        record->question = progress_ask(steering);
-    else if (record->order && record->order->kind == STEERING_ORDER_DRAIN)
-        progress_soon(steering);
-    steering_record_order(record, order);
-    steering_skip_drain_if_elsewhere(steering, record);
-    steering_tidy(steering, record);
-    uv_mutex_unlock(&steering->lock);
-    steering_note(steering, service);
-    return true;
-}
-
-/* What is not configured any more is forgotten when all has been read (steering_forget()). */
-static void recall_order(struct steering *steering, const struct steering_key *key,
-                         const struct steering_order *order)
-{
-    uv_mutex_lock(&steering->lock);
-    struct steering_record *record = steering_table_add(&steering->table, key);
-    steering_record_order(record, order);
-    record->leaves_next = steering_keeps_connections(order) &&
-                          order->kind != STEERING_ORDER_LEAVE &&
-                          steering_is_disabled(steering->agent, key);
-    uv_mutex_unlock(&steering->lock);
-}
-
-static bool hold(void *arg, const char *target, const struct order *general, enum order_cause cause)
-{
-    struct steering *steering = arg;
-    struct steering_order order = own_order(general);
-    struct steering_names names;
-    struct steering_key key;
-    if (!steering_key_of_target(target, &names, &key))
-        return false;
-    if (cause == ORDER_STORED) {
-        recall_order(steering, &key, &order);
-        return true;
-    }
-    shared_orders_note(steering, target, steering_is_operators(&order) ? order.since : 0,
-                       cause != ORDER_ENDED);
-    bool put = put_order(steering, &key, &order);
-    if (put && cause == ORDER_ENDED)
-        notice_order(steering->agent, &key, &order, NULL);
-    return put;
-}
-
-static void configured(void *arg, const char *target, struct order *general)
-{
-    const struct steering *steering = arg;
-    struct steering_order order = {0};
-    struct steering_names names;
-    struct steering_key key;
-    if (steering_key_of_target(target, &names, &key))
-        steering_configured_order(steering->agent, &key, &order);
-    *general = steering_general_order(&order);
-}
-
-/* Name a real server as the alarms do. */
-static char *label(const char *target)
-{
-    struct steering_names names;
-    struct steering_key key;
-    if (!steering_key_of_target(target, &names, &key))
-        return xstrdup(target);
-    return xformat(strchr(key.address, ':') ? "%s [%s]:%u" : "%s %s:%u", key.virtual_server,
-                   key.address, (unsigned)key.port);
-}
+/* The marks of a stored order. Files and the group's messages have them. */
+enum : uint32_t {
+    DRAINED = 1,
+    CONFIGURED = 2,
+    TIES = 4,
+    HOST = 8,
+    YIELDS = 16, /* The removal is not graceful. */
+    BY_TAG = 32,
+    BY_ADDRESS = 64,
+    PRECEDES_SETTING = 128,
+};
+constexpr unsigned TAG_SHIFT = 16; /* The upper half of the marks is the hash of a tag. */
 
 static const struct order_kind kinds[] = {
     [STEERING_ORDER_NONE] = {.name = "none"},
@@ -177,17 +34,8 @@ static const struct order_kind kinds[] = {
     {0},
 };
 
-static const struct orders_type type = {
-    .file = "orders",
-    .object = "real-server",
-    .label = label,
-    .area = AREA_STEERING,
-    .kinds = kinds,
-    .hold = hold,
-    .configured = configured,
-    .print = steering_print_order,
-    .parse = steering_parse_order,
-};
+static const struct order_kind host_kinds[] = {
+    [HOST_NONE] = {.name = "none"}, [HOST_DRAIN] = {.name = "drain", .lasts = true}, {0}};
 
 const char *steering_order_name(enum steering_order_kind kind)
 {
@@ -202,19 +50,295 @@ enum steering_order_kind steering_order_kind_of(const char *name)
     return STEERING_ORDER_NONE;
 }
 
-void steering_orders_open(struct steering *steering)
+/* The stored form. */
+
+static uint32_t marks_of(const struct steering_order *order)
 {
-    steering->orders = orders_open(&type, steering->agent, steering);
+    const uint32_t copy = order->source == STEERING_OF_TAG ? BY_TAG : BY_ADDRESS;
+    return (order->drained ? DRAINED : 0) | (order->ties ? TIES : 0) |
+           (order->source == STEERING_OF_SETTING ? CONFIGURED : 0) |
+           (order->kind == STEERING_ORDER_LEAVE && !order->is_graceful ? YIELDS : 0) |
+           (order->precedes_setting ? PRECEDES_SETTING : 0) |
+           (order->is_copy ? copy | (uint32_t)order->tag_hash << TAG_SHIFT : 0);
 }
 
-static enum outcome check(struct steering *steering, const struct steering_key *key,
-                          struct error *err)
+struct order steering_general_order(enum order_scope scope, const struct steering_order *order)
 {
-    if (steering_table_find(&steering->table, key) || steering_is_known(steering, key))
-        return DONE;
-    return refuse(err, TAG_DATA_MISSING, NULL,
-                  "There is no real server %s:%u of a virtual server %s.", key->address,
-                  (unsigned)key->port, key->virtual_server);
+    struct order general = {.kind = order->kind,
+                            .value =
+                                order->kind == STEERING_ORDER_WEIGHT ? order->weight : order->cut,
+                            .marks = marks_of(order),
+                            .since = order->since,
+                            .until = order->until};
+    if (scope == ORDER_ON_HOST) {
+        general.kind = order->kind ? HOST_DRAIN : HOST_NONE;
+        general.marks = (order->ties ? HOST_TIES : 0) |
+                        (order->source == STEERING_OF_MEMBER ? HOST_MAINTENANCE : 0);
+    }
+    memcpy(general.owner, order->owner, sizeof(general.owner));
+    memcpy(general.reason, order->reason, sizeof(general.reason));
+    return general;
+}
+
+static enum steering_source source_of(uint32_t marks)
+{
+    if (marks & CONFIGURED)
+        return STEERING_OF_SETTING;
+    if (marks & BY_TAG)
+        return STEERING_OF_TAG;
+    return marks & (HOST | BY_ADDRESS) ? STEERING_OF_HOST : STEERING_OF_SERVER;
+}
+
+struct steering_order steering_own_order(enum order_scope scope, const struct order *general)
+{
+    const uint32_t marks = general->marks;
+    struct steering_order order = {.since = general->since, .until = general->until};
+    memcpy(order.owner, general->owner, sizeof(order.owner));
+    memcpy(order.reason, general->reason, sizeof(order.reason));
+    if (scope == ORDER_ON_HOST) {
+        order.kind = general->kind ? STEERING_ORDER_DRAIN : STEERING_ORDER_NONE;
+        order.source = marks & HOST_MAINTENANCE ? STEERING_OF_MEMBER : STEERING_OF_HOST;
+        order.ties = marks & HOST_TIES;
+        return order;
+    }
+    order.kind = (enum steering_order_kind)general->kind;
+    order.source = source_of(marks);
+    order.weight = order.kind == STEERING_ORDER_WEIGHT ? general->value : 0;
+    order.drained = marks & DRAINED;
+    order.cut = order.drained ? general->value : 0;
+    order.ties = marks & TIES;
+    order.is_team = marks & BY_ADDRESS;
+    order.is_graceful = order.kind == STEERING_ORDER_LEAVE && !(marks & YIELDS);
+    order.precedes_setting = marks & PRECEDES_SETTING;
+    order.is_copy = marks & (BY_TAG | BY_ADDRESS);
+    order.tag_hash = (uint16_t)(marks >> TAG_SHIFT);
+    return order;
+}
+
+/* The table. */
+
+static enum steering_slot slot_of(const struct steering_target *target)
+{
+    if (target->source == STEERING_OF_SERVER)
+        return target->is_weight ? SLOT_WEIGHT : SLOT_SERVICE;
+    return target->source == STEERING_OF_REMOVAL ? SLOT_REMOVAL : SLOT_POOL;
+}
+
+struct steering_target steering_slot_target(const struct steering_record *record,
+                                            enum steering_slot slot)
+{
+    const struct steering_key key = steering_record_key(record);
+    struct steering_target target = target_of_key(&key);
+    target.is_weight = slot == SLOT_WEIGHT;
+    if (slot >= SLOT_REMOVAL)
+        target.source = slot == SLOT_REMOVAL ? STEERING_OF_REMOVAL : STEERING_OF_POOL;
+    return target;
+}
+
+const struct steering_order *steering_find_order(const struct steering *steering,
+                                                 const struct steering_target *target)
+{
+    if (target_selects(target)) {
+        const struct steering_selector *selector = steering_table_selector(
+            &steering->table, target->source, target->word, target->virtual_server);
+        if (!selector)
+            return nullptr;
+        return target->is_weight ? selector->weight : selector->drain;
+    }
+    const struct steering_key key = target_key(target);
+    const struct steering_record *record = steering_table_find(&steering->table, &key);
+    return record ? record->own[slot_of(target)] : nullptr;
+}
+
+/* Put an order under its target, or take it away. The servers do not follow yet. */
+static void enter(struct steering *steering, const struct steering_target *target,
+                  const struct steering_order *order)
+{
+    struct steering_table *table = &steering->table;
+    uv_mutex_lock(&steering->lock);
+    if (target_selects(target)) {
+        struct steering_selector *selector = steering_table_add_selector(
+            table, target->source, target->word, target->virtual_server);
+        steering_order_assign(target->is_weight ? &selector->weight : &selector->drain, order);
+        if (!selector->drain && !selector->weight)
+            steering_table_remove_selector(table, selector);
+    } else {
+        const struct steering_key key = target_key(target);
+        steering_order_assign(&steering_table_add(table, &key)->own[slot_of(target)], order);
+    }
+    uv_mutex_unlock(&steering->lock);
+    steering->order_generation++;
+    steering->changed_amid |=
+        !steering->starting && transactions_unsettled(steering->agent->transactions);
+}
+
+/*
+ * Release 0.8.0 had one order for each server, in the file "orders". That could be a copy of the
+ * setting or of the host's drain, or a removal. Take over its progress, and the removal.
+ * @return Whether the line is an operator's order for this server, and so stays in that file.
+ */
+static bool migrate(struct steering *steering, const struct steering_key *key,
+                    const struct order *general, struct steering_order order)
+{
+    if (drains_keeps(&order))
+        drains_recall(steering, key, &order);
+    if (order.kind != STEERING_ORDER_LEAVE)
+        return !(general->marks & (CONFIGURED | HOST));
+    struct steering_target target = target_of_key(key);
+    target.source = STEERING_OF_REMOVAL;
+    orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, general, nullptr,
+               nullptr);
+    return false;
+}
+
+static void follow_selector(struct steering *steering, const struct steering_target *target,
+                            const struct steering_order *order, enum order_cause cause)
+{
+    json_auto_t *reached = json_object();
+    cover_follow_target(steering, target, steering_find_order(steering, target), reached);
+    if (target_name(target).scope == ORDER_ON_MORE) /* agent/orders reports the others. */
+        notice_selection(steering->agent, target, reached, order,
+                         cause == ORDER_ENDED ? nullptr : order->owner);
+}
+
+static void follow_server(struct steering *steering, const struct steering_target *target,
+                          enum order_cause cause)
+{
+    const struct steering_key key = target_key(target);
+    struct steering_server now;
+    cover_follow_server(steering, &key, steering_find_order(steering, target));
+    if (cause != ORDER_ENDED)
+        return;
+    steering_read(steering->agent, &key, &now);
+    notice_order(steering->agent, &key, &now.order, nullptr);
+}
+
+/* The cause ORDER_STORED also comes with the copy for a rename. Then the servers follow later. */
+static bool hold(struct steering *steering, enum order_scope scope, const char *name,
+                 const struct order *general, enum order_cause cause)
+{
+    struct steering_order order = steering_own_order(scope, general);
+    struct steering_target target;
+    struct target_words words;
+    if (!target_parse(scope, name, &words, &target))
+        return false;
+    const struct steering_key key = target_key(&target);
+    if (steering->starting && scope == ORDER_ON_REAL && !migrate(steering, &key, general, order))
+        return false;
+    const bool follows = cause != ORDER_STORED && !steering->starting;
+    if (follows && !target_selects(&target) && !steering_record_for(steering, &key))
+        return false;
+    if (scope == ORDER_ON_MORE) {
+        order.source = target.source;
+        order.is_team = target_selects(&target) && target.virtual_server;
+    }
+    order.drained = false;
+    order.cut = 0;
+    enter(steering, &target, &order);
+    if (cause == ORDER_ENDED)
+        shared_orders_note_end(steering, scope, name, false);
+    if (follows && target_selects(&target))
+        follow_selector(steering, &target, &order, cause);
+    else if (follows)
+        follow_server(steering, &target, cause);
+    if (scope == ORDER_ON_HOST)
+        hosts_follow(steering, name, cause);
+    return true;
+}
+
+static bool hold_host(void *arg, const char *name, const struct order *order,
+                      enum order_cause cause)
+{
+    return hold(arg, ORDER_ON_HOST, name, order, cause);
+}
+
+static bool hold_real(void *arg, const char *name, const struct order *order,
+                      enum order_cause cause)
+{
+    return hold(arg, ORDER_ON_REAL, name, order, cause);
+}
+
+static bool hold_more(void *arg, const char *name, const struct order *order,
+                      enum order_cause cause)
+{
+    return hold(arg, ORDER_ON_MORE, name, order, cause);
+}
+
+/* The metrics have the order in force on each server, named as in the alarms, and each tag's. */
+static void add_ages(void *arg, struct metric_table *table)
+{
+    struct steering *steering = arg;
+    uv_mutex_lock(&steering->lock);
+    for (const struct steering_record *at = nullptr;
+         steering->table.ordered && (at = hash_table_next(&steering->table.records, at));) {
+        if (!at->order)
+            continue;
+        AUTO_FREE char *name = xformat(strchr(at->address, ':') ? "%s [%s]:%u" : "%s %s:%u",
+                                       at->service->name, at->address, (unsigned)at->port);
+        orders_add_age(table, "real-server", name, kinds[at->order->kind].name, at->order->since);
+    }
+    for (const struct steering_selector *at = nullptr;
+         (at = hash_table_next(&steering->table.wide, at));) {
+        const struct steering_order *const orders[] = {at->drain, at->weight};
+        for (size_t i = 0; at->source == STEERING_OF_TAG && i < COUNT(orders); i++)
+            if (orders[i])
+                orders_add_age(table, "tag", at->word, kinds[orders[i]->kind].name,
+                               orders[i]->since);
+    }
+    uv_mutex_unlock(&steering->lock);
+}
+
+static const struct orders_type types[ORDER_SCOPES] = {
+    [ORDER_ON_HOST] = {.file = "host-orders",
+                       .object = "host",
+                       .area = AREA_STEERING,
+                       .kinds = host_kinds,
+                       .list = "/noria-operations:host-orders/host",
+                       .key = "address",
+                       .hold = hold_host},
+    [ORDER_ON_REAL] = {.file = "orders",
+                       .add_ages = add_ages,
+                       .area = AREA_STEERING,
+                       .kinds = kinds,
+                       .hold = hold_real,
+                       .print = steering_print_order,
+                       .parse = steering_parse_order},
+    [ORDER_ON_MORE] = {.file = "more-orders",
+                       .area = AREA_STEERING,
+                       .kinds = kinds,
+                       .hold = hold_more},
+};
+
+void steering_orders_open(struct steering *steering)
+{
+    for (size_t scope = ORDER_SCOPES; scope--;) /* migrate() needs the last one. */
+        steering->stored[scope] = orders_open(&types[scope], steering->agent, steering);
+}
+
+void steering_orders_close(struct steering *steering)
+{
+    for (size_t scope = 0; scope < ORDER_SCOPES; scope++)
+        orders_close(TAKE(steering->stored[scope]));
+}
+
+void steering_drop_order(struct steering *steering, const struct steering_target *target,
+                         bool is_elsewhere)
+{
+    const struct order_name name = target_name(target);
+    orders_forget(steering->stored[name.scope], name.text);
+    shared_orders_forget(steering, name.scope, name.text, is_elsewhere);
+    enter(steering, target, &(struct steering_order){0});
+}
+
+/* The agent's own orders. */
+
+struct steering_order steering_get_order(const struct agent *agent, const struct steering_key *key,
+                                         enum steering_source source)
+{
+    struct steering_target target = target_of_key(key);
+    target.source = source;
+    const struct steering_order *order = steering_find_order(agent->steering, &target);
+    return order ? *order : (struct steering_order){.source = source};
 }
 
 void steering_set_order(struct agent *agent, const struct steering_key *key,
@@ -222,112 +346,96 @@ void steering_set_order(struct agent *agent, const struct steering_key *key,
                         void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
 {
     struct steering *steering = agent->steering;
-    struct order general = steering_general_order(order);
+    struct steering_record *record = steering_record_for(steering, key);
     CLEANUP(error_clear) struct error error = {0};
-    char target[ORDER_TARGET_SIZE];
-    enum outcome outcome = check(steering, key, &error);
-    struct steering_record *record = steering_table_find(&steering->table, key);
-    const bool waits = order->yields && !order->follows && record && record->order &&
-                       record->order->kind != STEERING_ORDER_LEAVE;
-    if (waits)
-        record->leaves_next = steering_keeps_connections(record->order);
-    steering_target_of_key(key, target);
-    if (waits && !done)
+    if (!record && done)
+        done(arg,
+             refuse(&error, TAG_DATA_MISSING, nullptr,
+                    "There is no real server %s:%u of a virtual server %s.", key->address,
+                    (unsigned)key->port, key->virtual_server),
+             &error);
+    if (!record)
         return;
-    if ((outcome != DONE || waits) && done)
-        done(arg, outcome, &error);
-    else if (outcome == DONE && done && order->kind != STEERING_ORDER_LEAVE)
-        orders_give(steering->orders, target, &general, done, arg);
-    else if (outcome == DONE)
-        orders_set(steering->orders, target, &general, done, arg);
+    /* A server leaves before running shows that it is gone. */
+    if (order->kind == STEERING_ORDER_LEAVE)
+        record->unconfirmed = steering_is_unconfirmed(steering);
+    struct steering_target target = target_of_key(key);
+    /* Release 0.8.0 has stored the pool's order as if it were an operator's. */
+    if (order->source == STEERING_OF_POOL && record->own[SLOT_SERVICE] &&
+        !strcmp(record->own[SLOT_SERVICE]->owner, order->owner))
+        steering_drop_order(steering, &target, false);
+    target.source = order->source;
+    const struct order general = steering_general_order(ORDER_ON_MORE, order);
+    orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, &general, done, arg);
+    cover_follow_server(steering, key, nullptr);
 }
 
-void steering_set_connections(struct agent *agent, const struct steering_key *key,
-                              uint64_t connections)
-{
-    struct steering *steering = agent->steering;
-    struct steering_record *record = steering_table_find(&steering->table, key);
-    uint64_t now = uv_hrtime();
-    if (!record || !record->order || !steering_drains(record->order))
-        return;
-    uv_mutex_lock(&steering->lock);
-    record->connections = (int64_t)connections;
-    uv_mutex_unlock(&steering->lock);
-    if (now - record->told < TELL_EVERY)
-        return;
-    record->told = now;
-    notice_drain(agent, key, record->order->kind, "waiting", record->connections);
-}
+/* The orders of other members (shared.h). */
 
-void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out,
-                        uint64_t cut)
+bool shared_held(struct steering *steering, enum order_scope scope, const char *name,
+                 struct order *order)
 {
-    struct steering_record *record = steering_table_find(&agent->steering->table, key);
-    if (!record || !record->order || !steering_drains(record->order))
-        return;
-    struct steering_order order = *record->order;
-    notice_drain(agent, key, order.kind, timed_out ? "timed-out" : "ended", record->connections);
-    record->ended = true;
-    order.cut = cut < INT32_MAX ? (int32_t)cut : INT32_MAX;
-    if (order.kind == STEERING_ORDER_DRAIN)
-        order.drained = true;
-    else if (!steering_follows_host(agent, key) ||
-             !hosts_order(agent->steering, key->address, &order))
-        order = (struct steering_order){0};
-    steering_set_order(agent, key, &order, NULL, NULL);
-}
-
-/* Orders of other members (shared.h). */
-
-static bool shared_held(struct steering *steering, const char *target, struct order *general)
-{
-    orders_read(steering->orders, target, general);
-    const struct steering_order order = own_order(general);
-    general->marks &= ~(uint32_t)(DRAINED | CONFIGURED | HOST | YIELDS);
-    general->value = order.weight;
-    return steering_is_operators(&order);
-}
-
-static void shared_each(struct steering *steering, void (*function)(void *arg, const char *target),
-                        void *arg)
-{
-    const struct steering_record *record = NULL;
-    char target[ORDER_TARGET_SIZE];
-    while ((record = hash_table_next(&steering->table.records, record))) {
-        const struct steering_key key = steering_record_key(record);
-        if (!record->order)
-            continue;
-        steering_target_of_key(&key, target);
-        function(arg, target);
+    orders_read(steering->stored[scope], name, order);
+    if (scope == ORDER_ON_REAL && order->marks & DRAINED) { /* Release 0.8.0 has stored that. */
+        order->marks &= ~DRAINED;
+        order->value = 0;
     }
+    return order->kind;
 }
 
-static enum shared_result
-shared_put(struct steering *steering, const char *target, const struct order *given,
-           void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+struct each_shared {
+    enum order_scope scope;
+    void (*function)(void *arg, const char *name);
+    void *arg;
+};
+
+static void pass_if_shared(void *arg, const char *name)
 {
-    struct steering_order order = own_order(given), next;
-    struct steering_names names;
-    struct steering_server now;
-    struct steering_key key;
-    order.drained = order.configured = order.host = false;
-    if (!steering_key_of_target(target, &names, &key) ||
-        (order.kind && hosts_overrule(steering, key.address, &order)))
-        return SHARED_OVERRULED;
+    const struct each_shared *each = arg;
+    struct steering_target target;
+    struct target_words words;
+    if (target_parse(each->scope, name, &words, &target) && target_is_shared(&target))
+        each->function(each->arg, name);
+}
+
+void shared_each(struct steering *steering, enum order_scope scope,
+                 void (*function)(void *arg, const char *name), void *arg)
+{
+    orders_each(steering->stored[scope], pass_if_shared,
+                &(struct each_shared){scope, function, arg});
+}
+
+static bool fits(enum order_scope scope, const struct steering_target *target,
+                 enum steering_order_kind kind)
+{
+    char canonical[GROUP_ADDRESS_SIZE];
+    if (scope == ORDER_ON_HOST)
+        return roster_address(target->word, canonical);
+    return scope == ORDER_ON_REAL ||
+           (target_is_shared(target) &&
+            (!kind || kind == (target->is_weight ? STEERING_ORDER_WEIGHT : STEERING_ORDER_DRAIN)));
+}
+
+enum shared_result shared_put(struct steering *steering, enum order_scope scope, const char *name,
+                              const struct order *given,
+                              void (*done)(void *arg, enum outcome outcome, struct error *err),
+                              void *arg)
+{
+    const struct steering_order order = steering_own_order(scope, given);
+    const struct agent *agent = steering->agent;
+    struct steering_target target;
+    struct target_words words;
+    if (!target_parse(scope, name, &words, &target) || !fits(scope, &target, order.kind))
+        return SHARED_INVALID;
     if (order.kind && !term_rest(order.since, order.until) && !kinds[order.kind].lasts)
         return SHARED_EXPIRED;
-    steering_read(steering->agent, &key, &now);
-    if (!steering_can_hold(steering->agent, steering_typed(steering->agent), &key,
-                           order.kind ? &order : &now.order) ||
-        steering_blocks_orders(&now.order))
+    if (order.kind && !steering_can_hold(agent, steering_typed(agent), &target, &order))
         return SHARED_LATER;
-    next = order;
-    if (!order.kind)
-        steering_configured_order(steering->agent, &key, &next);
-    const struct order general = steering_general_order(&next);
-    orders_set(steering->orders, target, &general, done, arg);
-    notice_order(steering->agent, &key, &order, order.owner);
+    const struct steering_order *held = steering_find_order(steering, &target);
+    const bool is_news = !held || held->since != order.since;
+    const struct steering_key key = target_key(&target);
+    orders_set(steering->stored[scope], name, given, done, arg);
+    if (is_news && !target_selects(&target))
+        notice_order(steering->agent, &key, &order, order.owner);
     return SHARED_HELD;
 }
-
-const struct shared_scope shared_reals = {shared_held, shared_each, shared_put};

@@ -21,14 +21,12 @@
 #include "agent/steering/connection_sync.h"
 #include "agent/steering/internal.h"
 
-#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 
 /* How often the connections and the members are looked at, while there is any drain. */
 #define LOOK_MS 1000
 
-static const char *const keys[ORDER_SCOPES] = {
-    [ORDER_ON_HOST] = "hosts", [ORDER_ON_REAL] = "reals"};
+static const char *const keys[] = {[ORDER_ON_HOST] = "hosts", [ORDER_ON_REAL] = "reals"};
 
 void progress_soon(struct steering *steering)
 {
@@ -102,15 +100,18 @@ static bool list_reals(const struct steering *steering, json_t *reals, json_t *c
     const struct steering_record *record = NULL;
     char target[ORDER_TARGET_SIZE];
     bool any = false;
-    while ((record = hash_table_next(&steering->table.records, record))) {
-        const struct steering_key key = steering_record_key(record);
+    while (steering->table.ordered &&
+           (record = hash_table_next(&steering->table.records, record))) {
         if (!record->order || record->order->kind != STEERING_ORDER_DRAIN)
             continue;
         any = true;
+        if (record->order->drained && !record->order->cut)
+            continue;
+        const struct steering_key key = steering_record_key(record);
         steering_target_of_key(&key, target);
         if (!record->order->drained)
             json_object_set_new(reals, target, json_integer(record->connections));
-        else if (record->order->cut)
+        else
             json_object_set_new(cut, target, json_integer(record->order->cut));
     }
     return any;
@@ -140,7 +141,7 @@ json_t *progress_turn(struct steering *steering)
     if (!progress->peer_count)
         return NULL;
     json_t *reals = json_object(), *cut = json_object();
-    if (list_reals(steering, reals, cut) || steering->hosts.count)
+    if (list_reals(steering, reals, cut) || hosts_next_drain(steering, NULL))
         uv_timer_start(steering->look, on_timer, LOOK_MS, 0);
     json_t *report = json_pack("{so so so sI so}", "cut", cut, keys[ORDER_ON_REAL], reals,
                                keys[ORDER_ON_HOST], hosts_list_draining(steering), "question",
@@ -183,28 +184,43 @@ static bool has_finished(const struct progress_peer *peer, enum order_scope scop
            !json_object_get(json_object_get(peer->report, keys[scope]), target);
 }
 
-/* `instance` may be NULL. */
+/* Return the other member that is an instance's master, or NULL. `instance` may be NULL. */
+static const struct progress_peer *find_master(const struct steering *steering,
+                                               const char *instance)
+{
+    if (!instance ||
+        standing_get(steering->agent, STANDING_INSTANCE, instance, 0) == STANDING_MASTER)
+        return NULL;
+    for (size_t i = 0; i < steering->progress.peer_count; i++) {
+        const struct progress_peer *peer = &steering->progress.peers[i];
+        if (peer->heard &&
+            group_member_holds(steering->agent->group, peer->member.id, GROUP_MASTER, instance))
+            return peer;
+    }
+    return NULL;
+}
+
+/* @param record If NULL, only say whether there is a master. */
 static enum master_progress ask_master(const struct steering *steering, const char *instance,
                                        const struct steering_record *record)
 {
+    const struct progress_peer *master = find_master(steering, instance);
+    if (!record)
+        return master ? MASTER_DRAINS : MASTER_NONE;
     const struct steering_key key = steering_record_key(record);
-    struct group *group = steering->agent->group;
-    enum master_progress found = MASTER_NONE;
     char target[ORDER_TARGET_SIZE];
-    if (!instance ||
+    steering_target_of_key(&key, target);
+    if (master)
+        return has_finished(master, ORDER_ON_REAL, target, record->question) ? MASTER_DRAINED
+                                                                             : MASTER_DRAINS;
+    if (!instance || record->question ||
         standing_get(steering->agent, STANDING_INSTANCE, instance, 0) == STANDING_MASTER)
         return MASTER_NONE;
-    steering_target_of_key(&key, target);
-    for (size_t i = 0; i < steering->progress.peer_count; i++) {
-        const struct progress_peer *peer = &steering->progress.peers[i];
-        if (peer->heard && group_member_holds(group, peer->member.id, GROUP_MASTER, instance))
-            return has_finished(peer, ORDER_ON_REAL, target, record->question) ? MASTER_DRAINED
-                                                                               : MASTER_DRAINS;
-        /* After a boot, the kernel has no copies yet, and the master may not have reported. */
-        if (!record->question && !group_member_version(group, peer->member.id))
-            found = MASTER_DRAINS;
-    }
-    return found;
+    /* After a boot, the kernel has no copies yet, and the master may not have reported. */
+    for (size_t i = 0; i < steering->progress.peer_count; i++)
+        if (!group_member_version(steering->agent->group, steering->progress.peers[i].member.id))
+            return MASTER_DRAINS;
+    return MASTER_NONE;
 }
 
 /*
@@ -221,18 +237,15 @@ static const char *find_instance(const struct agent *agent, const struct lyd_nod
     return NULL;
 }
 
-enum master_progress progress_of_master(const struct steering *steering,
-                                        const struct steering_key *key)
+static enum master_progress ask_masters(const struct steering *steering,
+                                        const struct lyd_node *server,
+                                        const struct steering_record *record)
 {
     const struct agent *agent = steering->agent;
-    const struct steering_record *record = steering_table_find(&steering->table, key);
-    const struct lyd_node *server =
-        lookup_node(agent->schema, agent->running, SERVERS, key->virtual_server);
     enum master_progress least = MASTER_DRAINED;
     /* A VRRP backup may serve in another namespace, by a route, or on a bound address. */
     if (!server || strcmp(leaf_value_or(server, "director", "main"), "main") != 0 ||
-        assess_kind_of_server(server) != SERVICE_KINDS ||
-        record->order->kind != STEERING_ORDER_DRAIN)
+        assess_kind_of_server(server) != SERVICE_KINDS)
         return MASTER_NONE;
     if (!child_node(server, "member") || child_node(server, "address") ||
         child_node(server, "firewall-mark"))
@@ -242,6 +255,21 @@ enum master_progress progress_of_master(const struct steering *steering,
         least = one < least ? one : least;
     }
     return least;
+}
+
+enum master_progress progress_of_master(const struct steering *steering,
+                                        const struct steering_key *key)
+{
+    const struct steering_record *record = steering_table_find(&steering->table, key);
+    return record->order->kind == STEERING_ORDER_DRAIN
+               ? ask_masters(steering, steering_find_virtual(steering->agent, key->virtual_server),
+                             record)
+               : MASTER_NONE;
+}
+
+bool progress_is_standby(const struct steering *steering, const struct lyd_node *server)
+{
+    return ask_masters(steering, server, NULL) != MASTER_NONE;
 }
 
 void progress_of_group(const struct steering *steering, enum order_scope scope, const char *target,

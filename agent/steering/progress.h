@@ -97,6 +97,9 @@ enum master_progress {
 enum master_progress progress_of_master(const struct steering *steering,
                                         const struct steering_key *key);
 
+/** Return whether other members are the VRRP masters of all addresses of a virtual server. */
+bool progress_is_standby(const struct steering *steering, const struct lyd_node *server);
+
 /** Add the leaves of the grouping drain-members. Any thread, with steering->lock held. */
 void progress_add_members(const struct steering *steering, const struct drain_progress *progress,
                           struct lyd_node *parent);

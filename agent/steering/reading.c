@@ -4,22 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "agent/datastore/lookup.h"
+#include "agent/steering/cover.h"
 #include "agent/steering/internal.h"
-
-/* A leaving real server keeps its own order during a drain of its host. */
-const struct steering_order *steering_find_sorry_order(const struct steering *steering,
-                                                       struct steering_key key,
-                                                       struct steering_order *buffer)
-{
-    key.sorry = false;
-    const struct steering_record *record = steering_table_find(&steering->table, &key);
-    if (!record || !record->order)
-        return NULL;
-    if (record->order->kind == STEERING_ORDER_LEAVE)
-        return hosts_order(steering, key.address, buffer) ? buffer : NULL;
-    return steering_takes_out(record->order->kind) || record->order->selector ? record->order
-                                                                              : NULL;
-}
 
 void steering_read(struct agent *agent, const struct steering_key *key,
                    struct steering_server *server)
@@ -30,21 +17,44 @@ void steering_read(struct agent *agent, const struct steering_key *key,
         return;
     uv_mutex_lock(&steering->lock);
     steering_record_read(steering_table_find(&steering->table, key), server);
-    const struct steering_order *order =
-        key->sorry ? steering_find_sorry_order(steering, *key, &server->order) : NULL;
-    if (order)
-        server->order = *order;
+    const struct steering_key shared = {key->virtual_server, key->address, key->port, false};
+    const struct steering_record *real =
+        key->sorry ? steering_table_find(&steering->table, &shared) : NULL;
+    if (real && real->order && order_binds_sorry_server(real->order))
+        server->order = *real->order;
     uv_mutex_unlock(&steering->lock);
 }
 
-bool steering_knows(struct agent *agent, const char *virtual_server)
+struct steering_effect steering_read_effect(struct agent *agent, const char *name,
+                                            const struct lyd_node *node)
+{
+    struct steering *steering = agent->steering;
+    const struct steering_key key = steering_key_of(node, name);
+    CLEANUP(cover_clear) struct cover cover = {0};
+    if (!steering)
+        return (struct steering_effect){.weight = STEERING_WEIGHT_CONFIGURED};
+    uv_mutex_lock(&steering->lock);
+    const struct steering_effect effect = cover_effect(steering, &key, node, &cover);
+    uv_mutex_unlock(&steering->lock);
+    return effect;
+}
+
+uint64_t steering_order_generation(const struct agent *agent)
+{
+    return agent->steering ? agent->steering->order_generation : 0;
+}
+
+bool steering_knows(struct agent *agent, const struct lyd_node *server, const char *name)
 {
     struct steering *steering = agent->steering;
     if (!steering)
         return false;
     uv_mutex_lock(&steering->lock);
-    const bool known = steering_table_service(&steering->table, virtual_server);
+    const struct steering_table *table = &steering->table;
+    bool known = table->wide.count || table->teams.count || steering_table_service(table, name);
     uv_mutex_unlock(&steering->lock);
+    CHILDREN(known ? NULL : server, "real-server", real)
+        known |= child_node(real, "maintenance") != NULL;
     return known;
 }
 
@@ -105,7 +115,7 @@ void steering_ordered(struct agent *agent, enum steering_order_kind kind, char *
     const struct steering_table *table = &steering->table;
     const struct steering_service *at = NULL;
     *names = xcalloc(table->services.count + 1, sizeof(**names));
-    while ((at = hash_table_next(&table->services, at)))
+    while (table->ordered && (at = hash_table_next(&table->services, at)))
         if (has_order(at, kind))
             (*names)[(*count)++] = xstrdup(at->name);
     uv_mutex_unlock(&steering->lock);

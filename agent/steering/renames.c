@@ -7,62 +7,85 @@
  * with the new name while the running datastore still shows the old one. Check results are not
  * moved: the health checks report them again under the new name.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/steering/internal.h"
-#include "agent/steering/store.h"
 
-/*
- * Call `function` for each real server of the virtual server `name` that has an order, such as a
- * drain. `from` and `to` are the real server's identifiers under the old and the new name of the
- * virtual server.
- */
+/* What is done with one order, by its targets under the old and the new name. */
+typedef void rename_step(struct steering *steering, const struct steering_target *from,
+                         const struct steering_target *to);
+
+/* Take a step for each order that is stored under the virtual server `name`. */
 static void each_order(struct steering *steering, const char *name, const struct rename *rename,
-                       void (*function)(struct steering *steering, const char *from,
-                                        const char *to))
+                       rename_step *step)
 {
     const struct steering_service *service = steering_table_service(&steering->table, name);
-    char from[ORDER_TARGET_SIZE], to[ORDER_TARGET_SIZE];
-    for (const struct steering_record *record = service ? service->records : NULL, *next; record;
-         record = next) {
-        next = record->next_of_service; /* `function` may free `record`. */
-        if (!record->order)
-            continue;
-        steering_target_of_key(
-            &(struct steering_key){rename->from, record->address, record->port, false}, from);
-        steering_target_of_key(
-            &(struct steering_key){rename->to, record->address, record->port, false}, to);
-        function(steering, from, to);
+    AUTO_FREE struct steering_target *found = NULL;
+    size_t count = 0, room = 0;
+    for (const struct steering_record *at = service ? service->records : NULL; at;
+         at = at->next_of_service)
+        for (enum steering_slot slot = 0; slot < SLOTS; slot++)
+            if (at->own[slot])
+                ARRAY_APPEND(found, count, room, steering_slot_target(at, slot));
+    for (const struct steering_selector *at = NULL;
+         (at = hash_table_next(&steering->table.teams, at));)
+        for (unsigned sort = 0; sort < 2 && !strcmp(at->virtual_server, name); sort++)
+            if (sort ? at->weight : at->drain)
+                ARRAY_APPEND(found, count, room, {at->source, at->word, .is_weight = sort});
+    for (size_t i = 0; i < count; i++) /* A step may end an order, and so its record. */
+        found[i].word = xstrdup(found[i].word);
+    for (size_t i = 0; i < count; i++) {
+        struct steering_target to = found[i];
+        found[i].virtual_server = rename->from;
+        to.virtual_server = rename->to;
+        step(steering, &found[i], &to);
+        free((char *)to.word);
     }
 }
 
-static void copy_order(struct steering *steering, const char *from, const char *to)
+static void copy_order(struct steering *steering, const struct steering_target *from,
+                       const struct steering_target *to)
 {
-    orders_copy(steering->orders, from, to);
+    const struct order_name name = target_name(from);
+    orders_copy(steering->stored[name.scope], name.text, target_name(to).text);
 }
 
-static void update_order(struct steering *steering, const char *from, const char *to)
+static void update_order(struct steering *steering, const struct steering_target *from,
+                         const struct steering_target *to)
 {
-    orders_update_copy(steering->orders, from, to);
+    const struct order_name name = target_name(from);
+    orders_update_copy(steering->stored[name.scope], name.text, target_name(to).text);
 }
 
-static void share_order(struct steering *steering, const char *from, const char *to)
+static void share_order(struct steering *steering, const struct steering_target *from,
+                        const struct steering_target *to)
 {
-    struct steering_key key;
-    struct steering_names names;
-    const struct steering_record *record = steering_key_of_target(to, &names, &key)
-                                               ? steering_table_find(&steering->table, &key)
-                                               : NULL;
-    if (record &&
-        steering_can_hold(steering->agent, steering_typed(steering->agent), &key, record->order))
-        shared_orders_adopt(steering, to);
+    const struct steering_order *order = steering_find_order(steering, to);
+    const struct order_name name = target_name(to);
+    if (order && target_is_shared(to) &&
+        steering_can_hold(steering->agent, steering_typed(steering->agent), to, order))
+        shared_orders_adopt(steering, name.scope, name.text);
+}
+
+/* Give the new name all orders, and how far each server has drained. */
+static void copy_all(struct steering *steering, const struct rename *rename)
+{
+    const struct steering_service *service = steering_table_service(&steering->table, rename->from);
+    each_order(steering, rename->from, rename, copy_order);
+    for (const struct steering_record *at = service ? service->records : NULL; at;
+         at = at->next_of_service)
+        if (at->order)
+            drains_recall(steering,
+                          &(struct steering_key){rename->to, at->address, at->port, false},
+                          at->order);
 }
 
 static void rename_server(struct steering *steering, const struct rename *rename)
 {
     struct steering_service *service = steering_table_service(&steering->table, rename->to);
     if (rename->phase == RENAME_PLANNED) {
-        each_order(steering, rename->from, rename, copy_order);
+        copy_all(steering, rename);
     } else if (rename->phase == RENAME_APPLIES && service) {
         /*
          * Notify the backends, so that they count the connections of draining servers under the new
@@ -99,7 +122,7 @@ void steering_rename_elsewhere(struct steering *steering, const struct change_se
         const struct rename rename = {.from = leaf_value(change->before->node, "name"),
                                       .to = leaf_value(change->after->node, "name")};
         /* For a virtual server of this node, no order is left under the old name. */
-        each_order(steering, rename.from, &rename, copy_order);
+        copy_all(steering, &rename);
         each_order(steering, rename.from, &rename, share_order);
         steering_forget_orders(steering, rename.from);
     }

@@ -8,10 +8,10 @@
 #include "agent/steering/internal.h"
 #include "base/array.h"
 
-void replies_add(struct steering *steering, struct backend_call *call)
+void replies_add(struct steering *steering, void (*send)(void *arg), void *arg)
 {
     struct replies *replies = &steering->replies;
-    ARRAY_APPEND(replies->calls, replies->count, replies->room, call);
+    ARRAY_APPEND(replies->all, replies->count, replies->room, {send, arg});
     replies_send(steering);
 }
 
@@ -30,8 +30,8 @@ void replies_send(struct steering *steering)
     const struct replies replies = steering->replies;
     steering->replies = (struct replies){0};
     for (size_t i = 0; i < replies.count; i++)
-        call_done(replies.calls[i], DONE);
-    free(replies.calls);
+        replies.all[i].send(replies.all[i].arg);
+    free(replies.all);
 }
 
 void steering_followed(struct agent *agent, struct steering_follower *follower)

@@ -1,50 +1,65 @@
 #include "agent/steering/selection.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/access/access.h"
-#include "agent/core/agent.h"
 #include "agent/core/backend.h"
 #include "agent/core/origin.h"
 #include "agent/datastore/lookup.h"
+#include "agent/steering/internal.h"
 #include "base/cleanup_tree.h"
 
-#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
-
-void selection_find(const struct backend_call *call, struct selection *selection)
+static void add_servers(const struct lyd_node *server, const struct steering_target *target,
+                        struct selection *selection)
 {
-    const char *tag = leaf_value(call->request, "tag");
-    const char *address = leaf_value(call->request, "address");
-    *selection = (struct selection){
-        .selector = tag ? STEERING_BY_TAG : STEERING_BY_ADDRESS,
-        .word = tag ? tag : address,
-        .scope = {.tag = tag, .hosts = tag ? NULL : allocated(json_pack("{sb}", address, true))}};
-    EACH_ENTRY(call->backend->schema, call->running, SERVERS, entry) {
-        CHILDREN(entry->node, "real-server", real)
-            if (drain_scope_has(selection->scope, real))
-                ARRAY_APPEND(selection->servers, selection->count, selection->room, real);
-        CHILDREN(entry->node, "sorry-server", sorry)
-            if (drain_scope_has(selection->scope, sorry) && !steering_find_twin(sorry))
-                ARRAY_APPEND(selection->servers, selection->count, selection->room, sorry);
+    CHILDREN(server, "real-server", real)
+        if (target_covers(target, real))
+            ARRAY_APPEND(selection->servers, selection->count, selection->room, real);
+    CHILDREN(server, "sorry-server", sorry)
+        if (target_covers(target, sorry) && !steering_find_twin(sorry))
+            ARRAY_APPEND(selection->servers, selection->count, selection->room, sorry);
+}
+
+void selection_find(const struct schema *schema, const struct snapshot *snapshot,
+                    const struct steering_target *target, struct selection *selection)
+{
+    *selection = (struct selection){0};
+    if (!target->virtual_server) {
+        EACH_ENTRY(schema, snapshot, STEERING_SERVERS, entry)
+            add_servers(entry->node, target, selection);
+        return;
     }
+    const struct lyd_node *server =
+        lookup_node(schema, snapshot, STEERING_SERVERS, target->virtual_server);
+    const struct steering_key key = target_key(target);
+    const struct lyd_node *real = steering_configured_in(server, &key);
+    if (target_selects(target) || !target->word)
+        add_servers(server, target, selection);
+    else if (real)
+        ARRAY_APPEND(selection->servers, selection->count, selection->room, real);
 }
 
 void selection_clear(struct selection *selection)
 {
-    json_decref((json_t *)selection->scope.hosts);
-    free(selection->servers);
+    free((void *)selection->servers);
 }
 
-/* A sorry server has no actions, so the action of its virtual server decides. */
+bool selection_permits(const struct backend_call *call, const struct access *access,
+                       const struct lyd_node *node, const char *action)
+{
+    const bool is_sorry = !strcmp(LYD_NAME(node), "sorry-server");
+    return access->all || access_permits_action(access, is_sorry ? lyd_parent(node) : node,
+                                                call->request->schema->module, action);
+}
+
 static enum outcome check_server(struct backend_call *call, const struct access *access,
                                  const struct lyd_node *server, const char *action)
 {
     const struct lyd_node *virtual = lyd_parent(server);
-    const bool is_sorry = steering_key_of(server, NULL).sorry;
-    if (access_permits_action(access, is_sorry ? virtual : server, call->request->schema->module,
-                              action))
+    if (selection_permits(call, access, server, action))
         return DONE;
-    return refuse(&call->error, TAG_ACCESS_DENIED, NULL,
+    return refuse(&call->error, TAG_ACCESS_DENIED, nullptr,
                   "The order reaches a server of %s, on which the user %s may not execute %s. "
                   "Nothing was ordered.",
                   access_reads(access, virtual) ? leaf_value(virtual, "name") : "somebody else",
@@ -53,36 +68,36 @@ static enum outcome check_server(struct backend_call *call, const struct access 
 
 /* A user without the right to the rpc as such does not learn which servers there are. */
 static enum outcome refuse_empty(struct backend_call *call, const struct access *access,
-                                 const struct selection *selection)
+                                 const struct steering_target *target)
 {
-    const char *by = selection->selector == STEERING_BY_TAG ? "tag" : "address";
+    const char *by = target->source == STEERING_OF_TAG ? "tag" : "address";
     if (access_executes_by_rule(access, call->request))
-        return refuse(&call->error, TAG_DATA_MISSING, NULL,
-                      "No real server or sorry server has the %s %s.", by, selection->word);
+        return refuse(&call->error, TAG_DATA_MISSING, nullptr,
+                      "No real server or sorry server has the %s %s.", by, target->word);
     access_denied(access, DENIED_OPERATIONS, LYD_NAME(call->request));
-    return refuse(&call->error, TAG_ACCESS_DENIED, NULL,
+    return refuse(&call->error, TAG_ACCESS_DENIED, nullptr,
                   "No server to which the user %s may give orders has the %s %s.",
-                  call->origin->user, by, selection->word);
+                  call->origin->user, by, target->word);
 }
 
-enum outcome selection_check(struct backend_call *call, const struct selection *selection,
-                             const char *action)
+enum outcome selection_check(struct backend_call *call, const struct steering_target *target,
+                             const struct selection *selection, const char *action)
 {
     CLEANUP(access_end) struct access access = {0};
     enum outcome outcome =
         access_begin_for(call->backend->agent, call->origin, &access, &call->error);
     if (outcome == DONE && !selection->count)
-        return refuse_empty(call, &access, selection);
-    for (size_t i = 0; outcome == DONE && !access.all && i < selection->count; i++)
+        return refuse_empty(call, &access, target);
+    for (size_t i = 0; outcome == DONE && i < selection->count; i++)
         outcome = check_server(call, &access, selection->servers[i], action);
     return outcome;
 }
 
-bool selection_allows_whole_host(const struct backend_call *call)
+bool selection_may_be_wide(const struct backend_call *call)
 {
     CLEANUP(access_end) struct access access = {0};
-    const struct unit *unit = schema_unit_find(call->backend->schema, SERVERS);
-    return access_begin_for(call->backend->agent, call->origin, &access, NULL) == DONE &&
+    const struct unit *unit = schema_unit_find(call->backend->schema, STEERING_SERVERS);
+    return access_begin_for(call->backend->agent, call->origin, &access, nullptr) == DONE &&
            access_executes_by_rule(&access, call->request) &&
            !access_tells_apart(&access, unit, ACCESS_EXEC);
 }

@@ -13,6 +13,7 @@
 #include "agent/readiness/readiness.h"
 #include "agent/replica/peers.h"
 #include "agent/steering/internal.h"
+#include "agent/steering/underway.h"
 #include "base/array.h"
 #include "base/hash_table.h"
 
@@ -48,6 +49,7 @@ struct giving {
 struct underway {
     const struct change_set *changes;
     struct underway *next;
+    bool only_check;
 };
 
 struct serving {
@@ -99,7 +101,7 @@ void serving_prepare(struct backend *backend, struct backend_step *step)
 {
     struct serving *serving = backend->agent->steering->serving;
     struct underway *underway = xmalloc(sizeof(*underway));
-    *underway = (struct underway){step->changes, serving->underway};
+    *underway = (struct underway){step->changes, serving->underway, step->only_check};
     serving->underway = step->plan = underway;
     step_done(step, DONE);
 }
@@ -112,9 +114,19 @@ void serving_release(struct backend *backend, void *plan)
         at = &(*at)->next;
     if (*at)
         *at = (*at)->next;
+    if (plan && !((struct underway *)plan)->only_check)
+        underway_expect_commit(backend->agent, NULL);
     free(plan);
     if (steering->serving->due)
         steering_soon(steering);
+}
+
+const struct change_set *serving_newest_commit(const struct steering *steering)
+{
+    const struct underway *one = steering->serving->underway;
+    while (one && one->only_check)
+        one = one->next;
+    return one ? one->changes : NULL;
 }
 
 static bool is_changing(const struct serving *serving, const char *name)

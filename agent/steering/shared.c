@@ -1,10 +1,11 @@
 /*
  * Shares operators' orders, such as drains, between the members of a device group. The group
- * channel RING_ORDERS carries three messages:
+ * channel RING_ORDERS carries these messages, and those of questions.c:
  *
  *     {"slots": [...], "serial": N}   changed orders; without a serial, all that the sender has
  *     {"stored": N, "for": MEMBER}    the orders of message N are in force, and stored if possible
  *     {"progress": {...}}             the sender's unfinished drains (progress.c)
+ *     {"released": N}                 an order of the sender is no longer under way (underway.h)
  *
  * The members' clocks may differ. So a slot with a duration also has "rest", the nanoseconds that
  * are left. The sender's own live slots have "age", the nanoseconds since the order.
@@ -17,16 +18,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/core/origin.h"
 #include "agent/core/state.h"
 #include "agent/group/group.h"
 #include "agent/orders/term.h"
 #include "agent/replica/peers.h"
+#include "agent/steering/book_files.h"
 #include "agent/steering/internal.h"
+#include "agent/steering/questions.h"
+#include "agent/steering/underway.h"
 #include "base/clock.h"
 #include "base/timer.h"
 
-#define ANSWER_MS 2000
 #define RETRY_MS 100 /* while the end of an order waits for the group's commits */
 
 /*
@@ -36,15 +38,15 @@
 #define TOGETHER_MS 60000
 #define PRUNE_MS 3600000
 
-static const struct shared_scope *const scopes[ORDER_SCOPES] = {
-    [ORDER_ON_HOST] = &shared_hosts, [ORDER_ON_REAL] = &shared_reals};
-
 /* An operator's call, such as a drain, that waits for the other members' acknowledgements. */
 struct sharing {
     struct state_file_waiter waiter; /* Must be the first field. */
     struct sharing *next;
     struct shared_orders *shared;
-    struct backend_call *call;
+    const struct order_edits *edits;
+    struct lyd_node *reply;
+    void (*done)(void *arg);
+    void *arg;
     json_int_t serial;
     uint64_t due; /* The deadline, on the clock of uv_now(). */
     bool stored;
@@ -68,7 +70,7 @@ struct receipt {
 struct shared_orders {
     struct steering *steering;
     struct order_book book;
-    struct state_file *file;
+    struct book_files *files;
     /* The node is in a group, and its local operators' orders have been added to `book`. */
     bool member;
     bool waiting; /* Some orders in `book` could not be applied on this node yet. */
@@ -137,8 +139,8 @@ static enum shared_result put(struct shared_orders *shared, const struct order_p
 {
     if (receipt)
         receipt->waiting++;
-    const enum shared_result result = scopes[page->scope]->put(
-        shared->steering, page->target, order, receipt ? receipt_stored : NULL, receipt);
+    const enum shared_result result = shared_put(shared->steering, page->scope, page->target, order,
+                                                 receipt ? receipt_stored : NULL, receipt);
     if (receipt && result != SHARED_HELD)
         receipt->waiting--;
     return result;
@@ -158,7 +160,7 @@ static void lapse(struct shared_orders *shared, struct order_page *page, struct 
 {
     slot->fate = ORDER_LAPSED;
     order_page_to_json(page, shared->lapses);
-    state_file_changed(shared->file);
+    book_files_note(shared->files, page);
     steering_soon(shared->steering);
 }
 
@@ -193,9 +195,10 @@ static void settle(struct shared_orders *shared, struct order_page *page, struct
 {
     struct order_slot *winner = order_page_winner(page);
     struct order held;
-    const bool holds = scopes[page->scope]->held(shared->steering, page->target, &held);
+    const bool holds = shared_held(shared->steering, page->scope, page->target, &held);
     page->settled = true;
-    page->in_force = holds && winner && held.since == winner->order.since;
+    page->in_force =
+        holds && winner && held.since == winner->order.since && held.marks == winner->order.marks;
     if (page->in_force && winner->fate == ORDER_LIVE)
         return;
     if (page->in_force && !has_all_commits(shared->steering->agent)) {
@@ -214,7 +217,7 @@ static void settle(struct shared_orders *shared, struct order_page *page, struct
             log_rivals(page, winner);
         if (result == SHARED_HELD || result == SHARED_LATER)
             return;
-        if (result == SHARED_OVERRULED || is_own(shared, winner))
+        if (result == SHARED_INVALID || is_own(shared, winner))
             lapse(shared, page, winner);
     }
     if (holds) {
@@ -259,28 +262,40 @@ void shared_orders_turn(struct steering *steering)
 
 /* Adding this node's operators' orders to the group's record of orders. */
 
-void shared_orders_note(struct steering *steering, const char *target, int64_t since, bool is_sure)
+void shared_orders_note_end(struct steering *steering, enum order_scope scope, const char *target,
+                            bool is_sure)
 {
     struct shared_orders *shared = steering->shared;
-    struct order_page *page = shared ? order_book_find(&shared->book, ORDER_ON_REAL, target) : NULL;
+    struct order_page *page = shared ? order_book_find(&shared->book, scope, target) : NULL;
     struct order_slot *winner = page && page->in_force ? order_page_winner(page) : NULL;
-    if (!winner || winner->order.since == since)
+    if (!winner)
         return;
     page->in_force = false;
     if (winner->fate == ORDER_LIVE && (is_sure || is_own(shared, winner)))
         lapse(shared, page, winner);
 }
 
-void shared_orders_forget(struct steering *steering, const char *target, bool is_elsewhere)
+void shared_orders_forget(struct steering *steering, enum order_scope scope, const char *target,
+                          bool is_elsewhere)
 {
     struct shared_orders *shared = steering->shared;
-    struct order_page *page = shared ? order_book_find(&shared->book, ORDER_ON_REAL, target) : NULL;
+    struct order_page *page = shared ? order_book_find(&shared->book, scope, target) : NULL;
     if (!page)
         return;
     if (!is_elsewhere)
-        shared_orders_note(steering, target, 0, !replica_catches_up(steering->agent));
+        shared_orders_note_end(steering, scope, target, !replica_catches_up(steering->agent));
     page->in_force = page->settled = false;
     shared->waiting = true;
+}
+
+/* Enter an order of this member into the book. */
+static struct order_page *enter(struct shared_orders *shared, enum order_scope scope,
+                                const char *target, const struct order *order)
+{
+    struct order_page *page =
+        order_book_give(&shared->book, scope, target, steering_self(shared->steering), order);
+    book_files_note(shared->files, page);
+    return page;
 }
 
 struct importing {
@@ -299,44 +314,41 @@ static void import(void *arg, const char *target)
     struct shared_orders *shared = importing->shared;
     const struct order_page *page = order_book_find(&shared->book, importing->scope, target);
     struct order held;
-    if (!scopes[importing->scope]->held(shared->steering, target, &held) ||
+    if (!shared_held(shared->steering, importing->scope, target, &held) ||
         (page && order_page_newest(page)->stamp >= held.since))
         return;
-    order_book_give(&shared->book, importing->scope, target,
-                    group_self(shared->steering->agent->group), &held);
-    state_file_changed(shared->file);
+    enter(shared, importing->scope, target, &held);
 }
 
 /*
- * After a virtual server has been renamed, record the operator's order on one of its real servers
+ * After a virtual server has been renamed, record an operator's order in it
  * under the new identifier `target`.
  *
  * An existing record for `target` normally stems from an earlier virtual server with the same name,
  * and is overridden. A member that is catching up on missed commits keeps a newer record, however,
  * because that record may say that the order has since ended.
  */
-static void adopt(struct shared_orders *shared, const char *target)
+static void adopt(struct shared_orders *shared, enum order_scope scope, const char *target)
 {
-    const struct order_page *page = order_book_find(&shared->book, ORDER_ON_REAL, target);
+    const struct order_page *page = order_book_find(&shared->book, scope, target);
     const struct order_slot *winner = page ? order_page_winner(page) : NULL;
     struct agent *agent = shared->steering->agent;
     struct order held;
     if (replica_catches_up(agent)) {
-        import(&(struct importing){shared, ORDER_ON_REAL}, target);
-    } else if (scopes[ORDER_ON_REAL]->held(shared->steering, target, &held) &&
+        import(&(struct importing){shared, scope}, target);
+    } else if (shared_held(shared->steering, scope, target, &held) &&
                !(winner && winner->fate == ORDER_LIVE && winner->order.since >= held.since)) {
-        order_book_give(&shared->book, ORDER_ON_REAL, target, group_self(agent->group), &held);
-        state_file_changed(shared->file);
+        enter(shared, scope, target, &held);
     }
 }
 
-void shared_orders_adopt(struct steering *steering, const char *target)
+void shared_orders_adopt(struct steering *steering, enum order_scope scope, const char *target)
 {
     struct shared_orders *shared = steering->shared;
     if (!shared || !shared->member)
         return;
-    adopt(shared, target);
-    struct order_page *page = order_book_find(&shared->book, ORDER_ON_REAL, target);
+    adopt(shared, scope, target);
+    struct order_page *page = order_book_find(&shared->book, scope, target);
     if (!page)
         return;
     json_auto_t *slots = json_array();
@@ -348,14 +360,13 @@ void shared_orders_adopt(struct steering *steering, const char *target)
 static void follow_membership(struct shared_orders *shared)
 {
     const bool member = group_self(shared->steering->agent->group);
-    if (!member &&
-        shared->book.pages[ORDER_ON_HOST].count + shared->book.pages[ORDER_ON_REAL].count) {
+    if (!member && order_book_size(&shared->book)) {
         order_book_clear(&shared->book);
-        state_file_changed(shared->file);
+        book_files_note_all(shared->files);
     }
     if (member && !shared->member) {
         for (enum order_scope scope = 0; scope < ORDER_SCOPES; scope++)
-            scopes[scope]->each(shared->steering, import, &(struct importing){shared, scope});
+            shared_each(shared->steering, scope, import, &(struct importing){shared, scope});
         settle_all(shared, NULL);
     }
     shared->member = member;
@@ -363,12 +374,17 @@ static void follow_membership(struct shared_orders *shared)
 
 /* Operators' calls that wait for the other members. */
 
-static bool is_holder(const struct sharing *sharing, uint32_t member)
+static bool is_among(const uint32_t *members, size_t count, uint32_t member)
 {
-    for (size_t i = 0; i < sharing->holder_count; i++)
-        if (sharing->holders[i] == member)
+    for (size_t i = 0; i < count; i++)
+        if (members[i] == member)
             return true;
     return false;
+}
+
+static bool is_holder(const struct sharing *sharing, uint32_t member)
+{
+    return is_among(sharing->holders, sharing->holder_count, member);
 }
 
 /*
@@ -384,12 +400,13 @@ static bool try_to_answer(struct sharing *sharing)
         return false;
     for (size_t i = 0; i < count; i++)
         if (members[i].present && !is_holder(sharing, members[i].id) &&
+            !is_among(sharing->edits->excused, sharing->edits->excused_count, members[i].id) &&
             uv_now(&agent->loop) < sharing->due)
             return false;
     for (size_t i = 0; i < count; i++)
         if (!is_holder(sharing, members[i].id))
-            state_add(sharing->call->reply, "lacking-member", members[i].name);
-    replies_add(sharing->shared->steering, sharing->call);
+            state_add(sharing->reply, "lacking-member", members[i].name);
+    sharing->done(sharing->arg);
     return true;
 }
 
@@ -422,53 +439,49 @@ static void sharing_stored(struct state_file_waiter *waiter, enum outcome outcom
     answer_calls(sharing->shared->answer);
 }
 
-/*
- * For each real server or host in `targets`, add an operator's order, such as a drain, to the
- * group's record, and apply it. Return the changed records as JSON, or NULL if out of memory.
- */
-static json_t *enter_orders(struct shared_orders *shared, enum order_scope scope,
-                            const char *targets, size_t size, const struct order *order)
+/* Enter an order and apply it. Add its page to `slots`, and return false if out of memory. */
+static bool enter_and_settle(struct shared_orders *shared, enum order_scope scope,
+                             const char *target, const struct order *order, json_t *slots)
 {
-    const uint32_t self = group_self(shared->steering->agent->group);
-    json_auto_t *slots = json_array();
-    bool whole = true;
-    for (const char *target = targets; target < targets + size; target += strlen(target) + 1) {
-        struct order_page *page = order_book_give(&shared->book, scope, target, self, order);
-        whole = order_page_to_json(page, slots) && whole;
-        settle(shared, page, NULL);
-    }
-    return whole ? TAKE(slots) : NULL;
+    struct order_page *page = enter(shared, scope, target, order);
+    const bool whole = order_page_to_json(page, slots);
+    settle(shared, page, NULL);
+    return whole;
 }
 
-void shared_orders_give(struct steering *steering, struct backend_call *call,
-                        enum order_scope scope, const char *targets, size_t size,
-                        const struct order *order)
+static bool send_slots(struct shared_orders *shared, json_t *slots)
+{
+    return send_json(shared, json_pack("{sO sI}", "slots", slots, "serial", ++shared->serial));
+}
+
+void shared_orders_give(struct steering *steering, const struct order_edits *edits,
+                        struct lyd_node *reply, void (*done)(void *arg), void *arg)
 {
     struct shared_orders *shared = steering->shared;
-    const char *why =
-        orders_why_unstored(scope == ORDER_ON_HOST ? steering->hosts.orders : steering->orders);
-    state_add(call->reply, "not-stored", why);
-    if (!shared || !shared->member || !steering->agent->group || !size) {
-        replies_add(steering, call);
+    if (!shared || !shared->member || !steering->agent->group || !edits->count) {
+        done(arg);
         return;
     }
-    struct order given = *order;
-    snprintf(given.owner, sizeof(given.owner), "%s", call->origin->user);
-    json_t *slots = enter_orders(shared, scope, targets, size, &given);
-    const bool sent =
-        send_json(shared, json_pack("{so sI}", "slots", slots, "serial", ++shared->serial));
+    json_auto_t *slots = json_array();
+    bool whole = true;
+    for (const struct order_edit *at = edits->all; at < edits->all + edits->count; at++)
+        whole = enter_and_settle(shared, at->scope, at->name, &at->order, slots) && whole;
+    const bool sent = whole && send_slots(shared, slots);
     struct sharing *sharing = xmalloc(sizeof(*sharing)), **last = &shared->sharings;
     *sharing = (struct sharing){.waiter.stored = sharing_stored,
                                 .shared = shared,
-                                .call = call,
+                                .edits = edits,
+                                .reply = reply,
+                                .done = done,
+                                .arg = arg,
                                 .serial = shared->serial,
-                                .due = sent ? uv_now(&steering->agent->loop) + ANSWER_MS : 0,
+                                .due = sent ? uv_now(&steering->agent->loop) + MEMBER_ANSWER_MS : 0,
                                 .holders = {group_self(steering->agent->group)},
                                 .holder_count = 1};
     while (*last)
         last = &(*last)->next;
     *last = sharing;
-    state_file_store(shared->file, &sharing->waiter);
+    book_files_store(shared->files, &sharing->waiter);
 }
 
 const struct order_book *shared_orders_book(const struct steering *steering)
@@ -480,9 +493,25 @@ void shared_orders_impose(struct steering *steering, enum order_scope scope, con
                           const struct order *order)
 {
     struct shared_orders *shared = steering->shared;
-    json_t *slots = enter_orders(shared, scope, target, strlen(target) + 1, order);
-    send_json(shared, json_pack("{so sI}", "slots", slots, "serial", ++shared->serial));
-    state_file_changed(shared->file);
+    json_auto_t *slots = json_array();
+    if (!shared || !shared->member)
+        shared_put(steering, scope, target, order, NULL, NULL);
+    else if (enter_and_settle(shared, scope, target, order, slots))
+        send_slots(shared, slots);
+}
+
+bool shared_orders_is_older(struct group *group, uint32_t member)
+{
+    const char *version = group_member_version(group, member);
+    return version && strverscmp(version, "0.9.0") < 0;
+}
+
+const char *shared_orders_find_older(const struct steering *steering)
+{
+    for (size_t i = 0; steering->agent->group && i < steering->progress.peer_count; i++)
+        if (shared_orders_is_older(steering->agent->group, steering->progress.peers[i].member.id))
+            return steering->progress.peers[i].member.name;
+    return NULL;
 }
 
 /* Messages from the group. */
@@ -497,11 +526,9 @@ static void book_stored(struct state_file_waiter *waiter, enum outcome outcome, 
  * Of two orders that were given apart, the later date wins. If a merged slot wins only by its
  * member's clock, give this node's younger order again, which revokes the other one.
  */
-static void renew_if_younger(struct shared_orders *shared, const json_t *slot)
+static void renew_if_younger(struct shared_orders *shared, const struct order_page *page,
+                             const json_t *slot)
 {
-    const struct order_page *page =
-        order_book_find(&shared->book, (enum order_scope)number_in(slot, "scope"),
-                        json_string_value(json_object_get(slot, "target")));
     const struct order_slot *winner = order_page_winner(page);
     const uint32_t self = group_self(shared->steering->agent->group);
     if (!winner || winner->member == self || winner->order.since != number_in(slot, "since"))
@@ -515,24 +542,39 @@ static void renew_if_younger(struct shared_orders *shared, const json_t *slot)
     }
 }
 
+/* Return the page into which a slot was merged, or NULL if the slot is not understood. */
+static struct order_page *page_of(const struct shared_orders *shared, const json_t *slot)
+{
+    const int64_t scope = number_in(slot, "scope");
+    const char *target = json_string_value(json_object_get(slot, "target"));
+    return target && scope >= 0 && scope < ORDER_SCOPES
+               ? order_book_find(&shared->book, (enum order_scope)scope, target)
+               : NULL;
+}
+
 static void take_pages(struct shared_orders *shared, uint32_t sender, json_t *message)
 {
     const json_int_t serial = json_integer_value(json_object_get(message, "serial"));
     json_t *slots = json_object_get(message, "slots");
     adopt_rests(slots);
     const bool whole = order_book_merge(&shared->book, slots);
-    for (size_t i = 0; whole && i < json_array_size(slots); i++)
-        renew_if_younger(shared, json_array_get(slots, i));
     struct receipt *receipt = serial && whole ? xmalloc(sizeof(*receipt)) : NULL;
     if (!whole)
         log_warning(AREA_STEERING, "some orders of another member are not understood here");
     if (receipt)
         *receipt = (struct receipt){{.stored = book_stored}, shared, sender, serial, 1, false};
-    settle_all(shared, receipt);
+    for (size_t i = 0; whole && i < json_array_size(slots); i++)
+        renew_if_younger(shared, page_of(shared, json_array_get(slots, i)),
+                         json_array_get(slots, i));
+    for (size_t i = 0; i < json_array_size(slots); i++) {
+        struct order_page *page = page_of(shared, json_array_get(slots, i));
+        if (!page || page->settled)
+            continue;
+        book_files_note(shared->files, page);
+        settle(shared, page, receipt);
+    }
     if (receipt)
-        state_file_store(shared->file, &receipt->waiter);
-    else
-        state_file_changed(shared->file);
+        book_files_store(shared->files, &receipt->waiter);
 }
 
 static void take_answer(struct shared_orders *shared, uint32_t sender, json_t *message)
@@ -548,8 +590,15 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
 {
     struct shared_orders *shared = arg;
     const uint32_t self = group_self(shared->steering->agent->group);
-    json_auto_t *message = sender == self ? NULL : json_loadb(data, size, 0, NULL);
-    if (json_object_get(message, "slots"))
+    /* Of its own messages, a member needs only the questions that it still waits for. */
+    const bool is_needed = sender != self || shared->steering->questions;
+    json_auto_t *message = is_needed ? json_loadb(data, size, 0, NULL) : NULL;
+    const json_t *released = json_object_get(message, "released");
+    if (questions_take(shared->steering, sender, message) || sender == self)
+        return;
+    if (released)
+        underway_release(shared->steering, sender, json_integer_value(released));
+    else if (json_object_get(message, "slots"))
         take_pages(shared, sender, message);
     else if (json_object_get(message, "progress"))
         progress_take(shared->steering, sender, json_object_get(message, "progress"));
@@ -560,7 +609,10 @@ static void on_message(void *arg, uint32_t sender, const void *data, size_t size
 static void prune(uv_timer_t *timer)
 {
     struct shared_orders *shared = timer->data;
+    const size_t size = order_book_size(&shared->book);
     order_book_trim(&shared->book, clock_now());
+    if (order_book_size(&shared->book) < size)
+        book_files_note_all(shared->files);
 }
 
 static void on_changed(void *arg, const uint32_t *present, size_t count)
@@ -576,36 +628,11 @@ static void on_changed(void *arg, const uint32_t *present, size_t count)
         uv_timer_start(shared->prune, prune, TOGETHER_MS, PRUNE_MS);
     else
         uv_timer_stop(shared->prune);
+    questions_review(shared->steering);
     answer_calls(shared->answer);
 }
 
 /* Starting and stopping. */
-
-static bool write_book(FILE *stream, const void *arg)
-{
-    const struct shared_orders *shared = arg;
-    json_auto_t *slots = json_array();
-    return order_book_to_json(&shared->book, slots) && !json_dumpf(slots, stream, JSON_COMPACT);
-}
-
-static enum outcome read_book(void *arg, char *data, size_t size, struct error *err)
-{
-    struct shared_orders *shared = arg;
-    json_auto_t *slots = json_loadb(data, size, 0, NULL);
-    if (order_book_merge(&shared->book, slots))
-        return DONE;
-    return fail(err, TAG_OPERATION_FAILED, NULL, "It holds orders that are not understood.");
-}
-
-static const struct state_file_type file_type = {
-    .name = "group-orders",
-    .what = "orders of the group",
-    .advice = "The other members send theirs again.",
-    .area = AREA_STEERING,
-    .limit = RING_MESSAGE_MAX,
-    .write = write_book,
-    .read = read_book,
-};
 
 void shared_orders_open(struct steering *steering)
 {
@@ -616,7 +643,7 @@ void shared_orders_open(struct steering *steering)
      * cannot match a new call.
      */
     *shared = (struct shared_orders){.steering = steering, .serial = clock_now()};
-    shared->file = state_file_open(&file_type, &agent->loop, agent->options.state_dir, shared);
+    shared->files = book_files_open(&shared->book, &agent->loop, agent->options.state_dir);
     shared->answer = timer_new(&agent->loop, shared);
     shared->prune = timer_new(&agent->loop, shared);
     shared->again = timer_new(&agent->loop, shared);
@@ -637,7 +664,7 @@ void shared_orders_close(struct steering *steering)
         return;
     replica_set_orders(steering->agent->replica, NULL);
     steering->shared = NULL;
-    state_file_close(shared->file);
+    book_files_close(shared->files);
     answer_calls(shared->answer); /* The group has stopped, so no call has to wait any more. */
     transactions_unfollow(steering->agent->transactions, &shared->follower);
     timer_free(shared->answer);

@@ -3,9 +3,10 @@
  * used.
  *
  * Health checks supply check results. Operators give orders, which are temporary overrides such as
- * drains. The forwarding engine (IPVS) follows both, by who_serves.h. These three know only
- * steering, not each other. Check results and orders survive a restart of the agent, so that
- * nothing flaps. An order is written to stable storage before the client gets its reply.
+ * drains. Several orders may cover a server, and order_in_force.h says which of them counts. The
+ * forwarding engine (IPVS) follows both, by who_serves.h. These three know only steering, not each
+ * other. Check results and orders survive a restart of the agent, so that nothing flaps. An order
+ * is written to stable storage before the client gets its reply.
  *
  * Updates about a virtual or real server that is not configured are dropped, and the state of a
  * deleted server is discarded.
@@ -127,16 +128,27 @@ static inline bool steering_takes_out(enum steering_order_kind kind)
     return kind == STEERING_ORDER_DRAIN || kind == STEERING_ORDER_DOWN;
 }
 
+/** Where an order comes from. The YANG type order-source describes each. */
+enum steering_source : uint8_t {
+    STEERING_OF_SERVER,
+    STEERING_OF_TAG,
+    STEERING_OF_HOST,
+    STEERING_OF_MEMBER,
+    STEERING_OF_SETTING,
+    STEERING_OF_REMOVAL,
+    STEERING_OF_POOL,
+};
+
 /**
- * An order on a real server: a temporary override of its configuration and health checks, such as
- * an operator's drain.
+ * An order that covers a real server: a temporary override of its configuration and health checks,
+ * such as an operator's drain.
  */
 struct steering_order {
     enum steering_order_kind kind;
-    int32_t weight; /**< The weight for STEERING_ORDER_WEIGHT. */
-    bool drained;   /**< The drain has finished. */
-    int32_t cut;    /**< The connections that the deadline of a finished drain has cut. */
-    int64_t since;  /**< When the order was given, in nanoseconds since 1970 UTC. */
+    enum steering_source source;
+    /** The weight of STEERING_ORDER_WEIGHT, or that beside a force-up that is in force. */
+    int32_t weight;
+    int64_t since; /**< When the order was given, in nanoseconds since 1970 UTC. */
     /**
      * When the order expires, or 0 for never. For DRAIN and LEAVE, it is the deadline for the
      * connections to end. The backend that counts the connections enforces that deadline.
@@ -144,39 +156,25 @@ struct steering_order {
     int64_t until;
     char owner[STEERING_OWNER_SIZE];   /**< The login name of the user who gave the order. */
     char reason[STEERING_REASON_SIZE]; /**< The reason that the user gave. */
-    /** The order comes from the real server's "maintenance" setting in the configuration. */
-    bool configured;
-    bool host; /**< The order is inherited from a drain of the whole host. */
-    /**
-     * When the order was set, or loaded after a restart, from uv_hrtime(). This module fills it in,
-     * not the caller.
-     */
-    uint64_t begun;
-    /**
-     * `until` on the clock of uv_hrtime(), or 0 if there is no deadline. This module fills it in,
-     * not the caller.
-     */
-    uint64_t due;
-    bool ties; /**< The drain also waits for clients that IPVS persistence ties to the server. */
-    /**
-     * The STEERING_ORDER_LEAVE is the default one, and not that of the setting graceful-removal. It
-     * replaces no other order, and an operator's order replaces it.
-     */
-    bool yields;
-    bool follows; /**< Such a LEAVE takes the place of an order that ends. This is not stored. */
-    /** How an operator has named the server. Only with a selection, it may be a sorry server. */
-    enum steering_selector { STEERING_BY_NAME, STEERING_BY_TAG, STEERING_BY_ADDRESS } selector;
-    uint16_t tag_hash; /**< Tells the orders for two tags apart, for a warning. */
+    bool ties;    /**< The drain also waits for clients that IPVS persistence ties to the server. */
+    bool is_team; /**< The order of a tag or a host covers only some virtual servers. */
+    bool is_graceful; /**< The removal is that of the setting graceful-removal. */
+    /** The server's setting maintenance has changed since this force-up. A setting has no date. */
+    bool precedes_setting;
+    /** Release 0.8.0 has stored this order of a tag or a team under one of its servers. */
+    bool is_copy;
+    uint16_t tag_hash; /**< Tells to which tag such a copy belongs. */
+
+    /* The other fields are set only in the order that is in force on one server. */
+    bool leaves;    /**< The server is removed, and stays only for its connections. */
+    bool drained;   /**< The drain has finished. */
+    int32_t cut;    /**< The connections that the deadline of a finished drain has cut. */
+    uint64_t begun; /**< When the order came into force or was loaded, from uv_hrtime(). */
+    uint64_t due;   /**< `until` on the clock of uv_hrtime(), or 0 if there is no deadline. */
 };
 
 /** The seconds for which a removed server keeps its connections, without graceful-removal. */
 #define STEERING_LEAVE_SECONDS 300
-
-/** Return whether an order keeps operators from giving another one. */
-static inline bool steering_blocks_orders(const struct steering_order *order)
-{
-    return order->kind == STEERING_ORDER_LEAVE && !order->yields;
-}
 
 /**
  * The run-time state of a real server: its check result, and an operator's order such as a drain.
@@ -207,19 +205,37 @@ void steering_start(struct agent *agent);
 void steering_stop(struct agent *agent);
 
 /**
- * Get a server's check result and its operator's order, such as a drain. A sorry server has only
- * the orders that keep clients away, and those for a tag. Any thread.
+ * Get a server's check result, and the order that is in force on it in the running configuration.
+ * Any thread.
  * @param[out] server For an unknown real server, it is set to unchecked, without an order, and with
  *     the configured weight.
  */
 void steering_read(struct agent *agent, const struct steering_key *key,
                    struct steering_server *server);
 
+/** What who_serves() needs of the order in force. */
+struct steering_effect {
+    enum steering_order_kind kind;
+    int32_t weight; /**< The weight that counts, or STEERING_WEIGHT_CONFIGURED. */
+    bool drained;
+};
+
 /**
- * Return whether a virtual server, or one of its real servers, might have a check result or an
- * operator's order, such as a drain.
+ * Return the order in force on an enabled real server or a sorry server. The node may be of a
+ * configuration that is not running yet. Any thread.
+ * @param name The name under which steering knows the virtual server.
  */
-bool steering_knows(struct agent *agent, const char *virtual_server);
+[[nodiscard]] struct steering_effect steering_read_effect(struct agent *agent, const char *name,
+                                                          const struct lyd_node *node);
+
+/**
+ * Return whether a server of this virtual server might have a check result or an order. The node
+ * may be of a configuration that is not running yet. Any thread.
+ */
+bool steering_knows(struct agent *agent, const struct lyd_node *server, const char *name);
+
+/** Return a counter that increases whenever an order is given, ends, or drains. Core thread. */
+[[nodiscard]] uint64_t steering_order_generation(const struct agent *agent);
 
 /** A real server that is under an order, such as an operator's drain, with its state. */
 struct steering_row {
@@ -271,34 +287,33 @@ void steering_set_quorum_lost(struct agent *agent, const char *virtual_server, b
 void steering_forget_unchecked(struct agent *agent);
 
 /**
- * Give an order (an override such as a drain) for a real server, or revoke the current order with
- * STEERING_ORDER_NONE. If `done` is NULL or the kind is STEERING_ORDER_LEAVE, the order takes
- * effect immediately, and is stored soon. Otherwise it takes effect when it has been written to
- * disk. An order that cannot be stored takes effect anyway. Orders from one iteration of the event
- * loop are stored together. Core thread.
- * @param done Called from the event loop after the write, or at once if the order is rejected or
- *     yields. It may take ownership of the error. May be NULL.
+ * Set an order that the agent itself gives to one real server, or end it by STEERING_ORDER_NONE.
+ * order->source is STEERING_OF_REMOVAL or STEERING_OF_POOL, and each has one such order. It takes
+ * effect at once, is stored soon, and is not sent to other members. Core thread.
+ * @param done Called from the event loop after the write, or at once if the server is unknown. It
+ *     may take ownership of the error. May be NULL.
  */
 void steering_set_order(struct agent *agent, const struct steering_key *key,
                         const struct steering_order *order,
                         void (*done)(void *arg, enum outcome outcome, struct error *err),
                         void *arg);
 
-/**
- * Get the override, such as a drain, that applies to a real server for which no operator has given
- * an individual order. This is the server's "maintenance" setting in the running configuration, or
- * else a drain of its whole host, or else the LEAVE that has yielded to the present order. Core
- * thread.
- * @param[out] order Has the kind STEERING_ORDER_NONE if there is none of these.
- */
-void steering_configured_order(const struct agent *agent, const struct steering_key *key,
-                               struct steering_order *order);
+/** Return what steering_set_order() has set for a source. Core thread. */
+[[nodiscard]] struct steering_order steering_get_order(const struct agent *agent,
+                                                       const struct steering_key *key,
+                                                       enum steering_source source);
 
 /**
  * Return whether a drain must also wait for clients that IPVS persistence ties to the real server.
  * `drain` is a node that uses the grouping drain-end of noria-operations. Any thread.
  */
 bool steering_waits_for_ties(const struct lyd_node *drain);
+
+/** Return whether an order of this kind keeps new clients off a server, or it is a removal. */
+static inline bool steering_keeps_away(enum steering_order_kind kind)
+{
+    return steering_takes_out(kind) || kind == STEERING_ORDER_LEAVE;
+}
 
 /**
  * Return whether a real server is draining, either at an operator's request or because it is being
@@ -324,8 +339,7 @@ void steering_set_connections(struct agent *agent, const struct steering_key *ke
                               uint64_t connections);
 
 /**
- * Report that a real server's drain has finished. An operator's drain (STEERING_ORDER_DRAIN) is
- * marked as drained, and the drain of a removed server (STEERING_ORDER_LEAVE) is deleted. The
+ * Report that a real server's drain has finished. That also ends its removal, if it has one. The
  * forwarding engine calls it. Core thread.
  * @param timed_out True if the drain's deadline has passed, false if all connections have ended.
  * @param cut The connections that break. UDP flows and idle persistent clients only move.
@@ -396,6 +410,12 @@ struct steering_follower {
     void (*proven)(void *arg, const char *name);
     /** The health checks implement steering_check_now() with this callback. May be NULL. */
     bool (*check_now)(void *arg, const char *name, uint64_t since);
+    /**
+     * The health checks say by this callback whether a server has yet to pass its checks, since
+     * none has passed in the last milliseconds. May be NULL.
+     * @return NULL if nobody has to wait, and else a check's last error or "". Borrowed.
+     */
+    const char *(*find_doubt)(void *arg, const struct steering_key *key, uint64_t milliseconds);
     void *arg;
     /**
      * The subscriber sets this flag if it is still applying changes after changed() has returned.

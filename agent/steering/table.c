@@ -5,9 +5,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
-#include "agent/orders/term.h"
+#include "base/alloc.h"
 
 static uint64_t hash_key(const struct steering_key *key)
 {
@@ -94,7 +93,10 @@ void steering_table_remove(struct steering_table *table, struct steering_record 
     if (record->next_of_service)
         record->next_of_service->at_service = record->at_service;
     free(record->address);
+    table->ordered -= record->order != NULL;
     free(record->order);
+    for (size_t i = 0; i < SLOTS; i++)
+        free(record->own[i]);
     free(record);
 }
 
@@ -110,27 +112,95 @@ void steering_record_read(const struct steering_record *record, struct steering_
         server->order = *record->order;
 }
 
-/* By a clock that nobody sets: a jump of the time of day must not cut connections off. */
-static void set_due(struct steering_order *order)
-{
-    order->begun = uv_hrtime();
-    order->due = order->until ? order->begun + (uint64_t)term_rest(order->since, order->until) : 0;
-}
-
-void steering_record_order(struct steering_record *record, const struct steering_order *order)
+void steering_order_assign(struct steering_order **place, const struct steering_order *order)
 {
     struct steering_order *copy = order->kind ? xmemdup(order, sizeof(*order)) : NULL;
-    free(record->order);
-    record->order = copy;
-    if (!copy)
-        return;
-    set_due(copy);
-    record->connections = -1;
+    free(*place);
+    *place = copy;
+}
+
+void steering_record_order(struct steering_table *table, struct steering_record *record,
+                           const struct steering_order *order)
+{
+    table->ordered -= record->order != NULL;
+    steering_order_assign(&record->order, order);
+    table->ordered += record->order != NULL;
+}
+
+bool steering_record_has_orders(const struct steering_record *record)
+{
+    bool any = record->order;
+    for (size_t i = 0; i < SLOTS; i++)
+        any |= record->own[i] != NULL;
+    return any;
 }
 
 bool steering_record_is_empty(const struct steering_record *record)
 {
-    return !record->order && steering_verdict_is_empty(&record->verdict);
+    return !steering_record_has_orders(record) && steering_verdict_is_empty(&record->verdict);
+}
+
+/* Tags and hosts. */
+
+static uint64_t hash_selector(const struct steering_selector *key)
+{
+    const uint64_t hash = hash_text(0, key->word);
+    return key->virtual_server ? hash_text(hash, key->virtual_server) : hash;
+}
+
+static bool is_selector(const void *thing, const void *wanted)
+{
+    const struct steering_selector *one = thing, *key = wanted;
+    return one->source == key->source && !strcmp(one->word, key->word) &&
+           (!key->virtual_server || !strcmp(one->virtual_server, key->virtual_server));
+}
+
+struct steering_selector *steering_table_selector(const struct steering_table *table,
+                                                  enum steering_source source, const char *word,
+                                                  const char *virtual_server)
+{
+    const struct hash_table *selectors = virtual_server ? &table->teams : &table->wide;
+    const struct steering_selector key = {
+        .source = source, .word = (char *)word, .virtual_server = (char *)virtual_server};
+    return selectors->count ? hash_table_find(selectors, hash_selector(&key), is_selector, &key)
+                            : NULL;
+}
+
+struct steering_selector *steering_table_add_selector(struct steering_table *table,
+                                                      enum steering_source source, const char *word,
+                                                      const char *virtual_server)
+{
+    struct steering_selector *selector =
+        steering_table_selector(table, source, word, virtual_server);
+    if (selector)
+        return selector;
+    selector = xcalloc(1, sizeof(*selector));
+    selector->source = source;
+    selector->word = xstrdup(word);
+    selector->virtual_server = xstrdup(virtual_server);
+    hash_table_add(virtual_server ? &table->teams : &table->wide, &selector->link,
+                   hash_selector(selector));
+    return selector;
+}
+
+void steering_table_remove_selector(struct steering_table *table,
+                                    struct steering_selector *selector)
+{
+    hash_table_remove(selector->virtual_server ? &table->teams : &table->wide, &selector->link);
+    free(selector->word);
+    free(selector->virtual_server);
+    free(selector->drain);
+    free(selector->weight);
+    free(selector);
+}
+
+static void clear_selectors(struct steering_table *table, struct hash_table *selectors)
+{
+    for (struct steering_selector *at = hash_table_next(selectors, NULL), *next; at; at = next) {
+        next = hash_table_next(selectors, at);
+        steering_table_remove_selector(table, at);
+    }
+    hash_table_clear(selectors);
 }
 
 void steering_table_clear(struct steering_table *table)
@@ -143,4 +213,6 @@ void steering_table_clear(struct steering_table *table)
     }
     hash_table_clear(&table->records);
     hash_table_clear(&table->services);
+    clear_selectors(table, &table->wide);
+    clear_selectors(table, &table->teams);
 }

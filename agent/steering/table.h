@@ -1,6 +1,6 @@
 /*
  * The run-time state of the load balancer's servers: check results, and operators' orders such as
- * drains. It is kept in two hash tables, one of virtual servers and one of real servers.
+ * drains. It is kept in hash tables of virtual servers, of real servers, and of tags and hosts.
  *
  * The functions do no locking. The owner of a table must do it.
  */
@@ -12,6 +12,16 @@
 
 struct steering_service;
 
+/** The orders that are stored under one real server. */
+enum steering_slot : uint8_t {
+    /** An operator's drain, force-down or force-up. Release 0.8.0 also has its weight here. */
+    SLOT_SERVICE,
+    SLOT_WEIGHT,
+    SLOT_REMOVAL,
+    SLOT_POOL,
+    SLOTS,
+};
+
 /**
  * The run-time state of a real server: its check result, and an operator's order such as a drain.
  */
@@ -22,19 +32,19 @@ struct steering_record {
     char *address; /**< Owned. */
     uint16_t port;
     bool sorry;       /**< As in struct steering_key. Such a record has no order. */
-    bool unconfirmed; /**< `quorum_lost` was last set during a transaction. */
+    bool unconfirmed; /**< The record has changed during a transaction. */
     struct steering_record *next_of_service;
     /** Points to the link that points to this record in its virtual server's list. */
     struct steering_record **at_service;
     struct steering_verdict verdict;
-    bool recalled;                /**< The check result was loaded from before a restart. */
-    struct steering_order *order; /**< An order such as an operator's drain, or NULL. Owned. */
+    bool recalled;                     /**< The check result was loaded from before a restart. */
+    struct steering_order *own[SLOTS]; /**< Each is owned, or NULL. */
+    /** The order in force with its progress, or NULL. Only cover.c derives it. Owned. */
+    struct steering_order *order;
     /** During a drain, the remaining connections; -1 until they are counted. */
     int64_t connections;
     int64_t question; /**< The drain's question to the other members (progress_ask()). */
     uint64_t told;    /**< When the drain's progress was last reported, from uv_hrtime(). */
-    bool ended;       /**< The drain has ended, and that has been reported. */
-    bool leaves_next; /**< A LEAVE has yielded to `order`, and follows when that is discarded. */
 };
 
 /** Return whether a check result says nothing, and so needs no record. */
@@ -59,13 +69,28 @@ struct steering_service {
     struct steering_record *records;
 };
 
+/** The orders of a tag or a host: the wide ones, or a team's in one virtual server. */
+struct steering_selector {
+    struct hash_link link;
+    enum steering_source source;           /**< STEERING_OF_TAG or STEERING_OF_HOST. */
+    char *word;                            /**< The tag or the address. Owned. */
+    char *virtual_server;                  /**< Owned. NULL for the wide orders. */
+    struct steering_order *drain, *weight; /**< Each is owned, or NULL. */
+    /* The other fields are for the wide drain of a host. */
+    int64_t question; /**< The drain's question to the other members (progress_ask()). */
+    int64_t cut;      /**< The connections that it has cut on servers that are deleted. */
+    bool told;        /**< It has been reported that the host has drained. */
+};
+
 /**
- * The run-time state of all virtual and real servers, in two hash tables. {0} is empty. Iterate
+ * The run-time state of all virtual and real servers, in hash tables. {0} is empty. Iterate
  * with hash_table_next(), but change the tables only with the functions below.
  */
 struct steering_table {
-    struct hash_table services; /**< Holds struct steering_service. */
-    struct hash_table records;  /**< Holds struct steering_record. */
+    struct hash_table services;    /**< Holds struct steering_service. */
+    struct hash_table records;     /**< Holds struct steering_record. */
+    struct hash_table wide, teams; /**< Hold struct steering_selector. */
+    size_t ordered;                /**< The number of records with an order in force. */
 };
 
 /** Return the virtual server with the given name, or NULL. */
@@ -98,11 +123,32 @@ struct steering_key steering_record_key(const struct steering_record *record);
  */
 void steering_record_read(const struct steering_record *record, struct steering_server *server);
 
+/** Put a copy of an order into an owned pointer. The kind STEERING_ORDER_NONE empties it. */
+void steering_order_assign(struct steering_order **place, const struct steering_order *order);
+
+/** Set the order in force in a record, or remove it by the kind STEERING_ORDER_NONE. */
+void steering_record_order(struct steering_table *table, struct steering_record *record,
+                           const struct steering_order *order);
+
+/** Return whether an order is stored under a record's server, or is in force on it. */
+bool steering_record_has_orders(const struct steering_record *record);
+
 /**
- * Set the order, such as an operator's drain, in a real server's record. The kind
- * STEERING_ORDER_NONE removes the order.
+ * Return the orders of a tag or a host, or NULL.
+ * @param virtual_server That of a team's orders, or NULL for the wide ones.
  */
-void steering_record_order(struct steering_record *record, const struct steering_order *order);
+struct steering_selector *steering_table_selector(const struct steering_table *table,
+                                                  enum steering_source source, const char *word,
+                                                  const char *virtual_server);
+
+/** Likewise, but add the selector if it is missing. */
+struct steering_selector *steering_table_add_selector(struct steering_table *table,
+                                                      enum steering_source source, const char *word,
+                                                      const char *virtual_server);
+
+/** Remove a selector with its orders. */
+void steering_table_remove_selector(struct steering_table *table,
+                                    struct steering_selector *selector);
 
 /** Return whether a record holds no information, so that it can be removed. */
 bool steering_record_is_empty(const struct steering_record *record);

@@ -22,7 +22,7 @@ uint32_t farm_quorum_weight(enum steering_health health, uint32_t weight,
                             enum steering_order_kind order, int32_t order_weight)
 {
     if (order == STEERING_ORDER_UP)
-        return weight;
+        return order_weight == STEERING_WEIGHT_CONFIGURED ? weight : (uint32_t)order_weight;
     if (health == STEERING_DOWN)
         return 0;
     return order == STEERING_ORDER_WEIGHT ? (uint32_t)MAX(order_weight, 0)

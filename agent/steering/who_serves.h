@@ -32,10 +32,11 @@ struct farm_server {
     uint32_t configured_weight;
     struct steering_verdict verdict;
     enum steering_order_kind order;
-    int32_t order_weight; /**< The weight of STEERING_ORDER_WEIGHT. */
-    bool drained;         /**< The drain of the order has finished. */
-    bool awaits_check;    /**< It has checks, and no result yet. */
-    bool stays;           /**< A sorry server's setting "inhibit". */
+    /** With a weight or a force-up as the order: the weight, or STEERING_WEIGHT_CONFIGURED. */
+    int32_t order_weight;
+    bool drained;      /**< The drain of the order has finished. */
+    bool awaits_check; /**< It has checks, and no result yet. */
+    bool stays;        /**< A sorry server's setting "inhibit". */
     /* who_serves() sets the next three fields. */
     bool is_kept; /**< It has failed, and gets clients because of farm.floor. */
     enum farm_place place;

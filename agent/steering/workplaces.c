@@ -51,19 +51,18 @@ void steering_remove_workplace(struct agent *agent, struct steering_workplace *w
 
 void steering_work_ended(struct agent *agent)
 {
-    if (agent->steering && agent->steering->hosts.count)
+    if (agent->steering && agent->steering->table.wide.count)
         steering_soon(agent->steering);
 }
 
 bool steering_host_drains(const struct agent *agent, const char *address,
                           char reason[STEERING_REASON_SIZE])
 {
-    struct order order = {0};
-    if (agent->steering && address)
-        orders_read(agent->steering->hosts.orders, address, &order);
+    const struct steering_selector *host =
+        agent->steering && address ? hosts_find_drain(agent->steering, address) : NULL;
     /* The backends follow a member's maintenance by themselves. */
-    if (!order.kind || order.marks & HOST_MAINTENANCE)
+    if (!host || host->drain->source == STEERING_OF_MEMBER)
         return false;
-    memcpy(reason, order.reason, STEERING_REASON_SIZE);
+    memcpy(reason, host->drain->reason, STEERING_REASON_SIZE);
     return true;
 }

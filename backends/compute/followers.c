@@ -24,7 +24,8 @@
  */
 static struct steering_order order_for(const struct compute_node *node)
 {
-    struct steering_order order = {.since = clock_now(), .owner = OWNER};
+    struct steering_order order = {
+        .source = STEERING_OF_POOL, .since = clock_now(), .owner = OWNER};
     if (node && compute_node_serves(node)) {
         order.kind = STEERING_ORDER_WEIGHT;
         order.weight = (int32_t)(node->cpus < 65535 ? node->cpus : 65535);
@@ -41,16 +42,10 @@ static struct steering_order order_for(const struct compute_node *node)
 static void lead(struct agent *agent, const struct steering_key *key,
                  const struct compute_node *node)
 {
-    struct steering_server now;
-    struct steering_order next = order_for(node);
-    steering_read(agent, key, &now);
-    bool ours = !strcmp(now.order.owner, OWNER) && !now.order.configured && !now.order.host;
-    if ((now.order.kind && !ours) ||
-        (now.order.kind == next.kind && now.order.weight == next.weight))
-        return;
-    if (!next.kind)
-        steering_configured_order(agent, key, &next);
-    steering_set_order(agent, key, &next, NULL, NULL);
+    const struct steering_order next = order_for(node);
+    const struct steering_order now = steering_get_order(agent, key, STEERING_OF_POOL);
+    if (now.kind != next.kind || now.weight != next.weight)
+        steering_set_order(agent, key, &next, NULL, NULL);
 }
 
 /*

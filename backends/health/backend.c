@@ -40,6 +40,23 @@ static bool check_now(void *arg, const char *name, uint64_t since)
     return !service || service_check_now(service, since);
 }
 
+static const char *find_doubt(void *arg, const struct steering_key *key, uint64_t milliseconds)
+{
+    const struct health_engine *engine = arg;
+    const struct health_service *service =
+        hash_table_find_text(&engine->services, key->virtual_server);
+    const struct health_server *server = service ? service_find_server(service, *key) : NULL;
+    uint64_t age;
+    if (!server || !health_find_unconfirmed(server, &age) || age < milliseconds)
+        return NULL;
+    for (size_t i = 0; i < server->check_count; i++) {
+        const char *error = probe_status(server->checks[i].subscriber.probe)->error;
+        if (error && server->checks[i].verdict.state != STEERING_UP)
+            return error;
+    }
+    return "";
+}
+
 static bool confirm_doubted(void *arg, const struct readiness_question *question)
 {
     struct health_engine *engine = arg;
@@ -120,7 +137,7 @@ static enum outcome health_start(struct backend *backend, const struct snapshot 
     steering_forget_unchecked(backend->agent);
     watch_begin(engine);
     engine->follower = (struct steering_follower){
-        .changed = orders_changed, .check_now = check_now, .arg = engine};
+        .changed = orders_changed, .check_now = check_now, .find_doubt = find_doubt, .arg = engine};
     engine->serving =
         (struct serving_follower){.check = check_serving, .changed = follow_serving, .arg = engine};
     engine->readiness = (struct readiness_follower){.changed = former_checks_review,

@@ -269,6 +269,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     const bool inherits = server->sorry ? steering_sorry_inherits(defaults->entry->node, real)
                                         : !leaf_is(own, "inherit-checks", "false");
     const struct lyd_node *inherited = inherits ? defaults->health : NULL;
+    server->node = real;
     server->address = leaf_value(real, "address");
     server->port = (uint16_t)leaf_number(real, "port");
     server->weight = leaf_number_or(real, "weight", 1);

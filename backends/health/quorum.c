@@ -6,7 +6,6 @@
 
 #include "agent/core/agent.h"
 #include "agent/steering/farm.h"
-#include "agent/transaction/transaction.h"
 #include "backends/health/announcements.h"
 #include "backends/health/availability_file.h"
 #include "backends/health/io/area.h"
@@ -53,37 +52,20 @@ void service_count_servers(struct health_service *service)
     }
 }
 
-/* Few have an order. */
 bool service_read_orders(struct health_service *service)
 {
-    struct steering_row *rows = NULL;
     struct agent *agent = service->engine->backend->agent;
-    size_t count = 0;
-    steering_orders(agent, service->name, &rows, &count);
-    bool any = count;
-    const bool commits = service->engine->begun && transactions_unsettled(agent->transactions);
-    char reason[STEERING_REASON_SIZE];
+    bool any = false;
+    service->order_generation = steering_order_generation(agent);
     for (size_t i = 0; i < service->total_count; i++) {
-        any = any || service->servers[i].order != STEERING_ORDER_NONE;
-        service->servers[i].was_out = server_is_out(&service->servers[i]);
-        /* A new real server gets the copy of its host's drain only after the commit. */
-        const bool drains = commits && i < service->server_count &&
-                            steering_host_drains(agent, service->servers[i].address, reason);
-        service->servers[i].order = drains ? STEERING_ORDER_DRAIN : STEERING_ORDER_NONE;
+        struct health_server *server = &service->servers[i];
+        const struct steering_effect effect =
+            steering_read_effect(agent, service->name, server->node);
+        any = any || server->order || effect.kind;
+        server->was_out = server_is_out(server);
+        server->order = effect.kind;
+        server->order_weight = effect.weight;
     }
-    for (size_t i = 0; i < count; i++) {
-        struct steering_key key = {.address = rows[i].address, .port = rows[i].port};
-        struct health_server *server = service_find_server(service, key);
-        key.sorry = true;
-        struct health_server *sorry = service_find_server(service, key);
-        if (sorry && steering_takes_out(rows[i].server.order.kind))
-            sorry->order = rows[i].server.order.kind;
-        if (!server)
-            continue;
-        server->order = rows[i].server.order.kind;
-        server->order_weight = rows[i].server.order.weight;
-    }
-    free(rows);
     return any;
 }
 
@@ -167,6 +149,8 @@ static void follow_order(struct health_server *server)
 
 void service_note_orders(struct health_service *service)
 {
+    if (service->order_generation == steering_order_generation(service->engine->backend->agent))
+        return;
     uv_mutex_lock(&service->engine->lock);
     bool any = service_read_orders(service);
     if (any)

@@ -80,8 +80,9 @@ struct announcement;
 /** A real server or a sorry server that is checked. */
 struct health_server {
     struct health_service *service;
-    const char *address; /**< As configured. Borrowed from health_service.entry. */
-    uint32_t weight;     /**< As configured. */
+    const struct lyd_node *node; /**< Borrowed from health_service.entry. */
+    const char *address;         /**< As configured. Borrowed from health_service.entry. */
+    uint32_t weight;             /**< As configured. */
     uint16_t port;
     bool sorry;     /**< A sorry server counts for no quorum, and has no hooks and no slow start. */
     bool is_backup; /**< See steering_is_backup(). */
@@ -177,6 +178,7 @@ struct health_service {
     struct histogram latencies;   /**< The latencies of the passed runs of all its checks. */
     /** The service's pending reports, oldest first (announcements.c). */
     struct announcement *untold, *last_untold;
+    uint64_t order_generation; /**< steering_order_generation() when the orders were last read. */
 };
 
 /**

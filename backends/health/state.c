@@ -72,21 +72,21 @@ static struct lyd_node *status_of(struct lyd_node *node)
     return state_add_container(health_of(node), "status");
 }
 
-/* Add the leaf unconfirmed-for, unless nobody has to wait for the server's checks. */
-static void add_wait(struct lyd_node *status, const struct health_server *server)
+bool health_find_unconfirmed(const struct health_server *server, uint64_t *milliseconds)
 {
     const bool is_up = server->health == STEERING_UP;
     uint64_t age = is_up ? 0 : UINT32_MAX;
     if (!server->check_count || server->service->suspended || (is_up && !server_is_out(server)) ||
         (server_has_other_role(server) && !server->had_role))
-        return;
+        return false;
     const uint64_t now = uv_hrtime();
     for (size_t i = 0; i < server->check_count; i++) {
         const uint64_t passed_at = probe_status(server->checks[i].subscriber.probe)->passed_at;
         if (server->checks[i].verdict.state != STEERING_DOWN)
             age = MAX(age, passed_at ? (now - passed_at) / HEALTH_MS : UINT32_MAX);
     }
-    state_add_number(status, "unconfirmed-for", MIN(age, UINT32_MAX));
+    *milliseconds = MIN(age, UINT32_MAX);
+    return true;
 }
 
 static void add_server(struct lyd_node *real, const struct health_server *server)
@@ -101,7 +101,9 @@ static void add_server(struct lyd_node *real, const struct health_server *server
               : server->may_stay              ? "kept"
               : server_has_other_role(server) ? "other-role"
                                               : NULL);
-    add_wait(status, server);
+    uint64_t age;
+    if (health_find_unconfirmed(server, &age))
+        state_add_number(status, "unconfirmed-for", age);
     for (size_t i = 0; i < server->check_count; i++)
         add_check(status, &server->checks[i]);
     for (size_t i = 0; server->history && server->history[i].time; i++)

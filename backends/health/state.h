@@ -11,4 +11,13 @@
 enum outcome health_operational(struct backend *backend, const struct state_request *request,
                                 struct error *err);
 
+struct health_server;
+
+/**
+ * Return whether a resume has to wait for a server's checks. Core thread, or with the engine's
+ * lock.
+ * @param[out] milliseconds Then the time since all of them have passed, as in unconfirmed-for.
+ */
+bool health_find_unconfirmed(const struct health_server *server, uint64_t *milliseconds);
+
 #endif

@@ -11,16 +11,10 @@
 #include "backends/ipvs/model/group.h"
 #include "base/string_match.h"
 
-/* Give a server of the new configuration the state that it would have right after the commit. */
-static void carry_over(struct preview_change change, struct farm_server *server)
+/* Give a server of the new configuration the check result that it would have after the commit. */
+static void foresee_verdict(struct preview_change change, struct farm_server *server)
 {
     const struct lyd_node *old = edit_twin(server->node, change.before);
-    const char *order = leaf_value(server->node, "maintenance/order");
-    if (server->order == STEERING_ORDER_LEAVE ||
-        !same_string(order, leaf_value(old, "maintenance/order"))) {
-        server->order = steering_order_kind_of(order);
-        server->drained = false;
-    }
     if (server->role != FARM_REAL && !steering_has_checks(change.after, server->node))
         server->verdict.health = STEERING_UNCHECKED;
     /* Another virtual server that takes the port over has check results of its own. */
@@ -131,7 +125,7 @@ void ipvs_compare_servers(struct preview *preview, struct preview_change change)
     farm_read(preview->agent, change.before, name, &old);
     farm_read(preview->agent, change.after, name, &new);
     for (size_t i = 0; i < new.count; i++)
-        carry_over(change, &new.servers[i]);
+        foresee_verdict(change, &new.servers[i]);
     name_cuts(preview, change, &old);
     if (compare_answers(preview, change, &old, &new))
         return;

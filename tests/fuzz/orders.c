@@ -7,12 +7,23 @@
 
 #include "agent/orders/internal.h"
 #include "agent/steering/store.h"
+#include "agent/steering/target.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 typedef const char *parser(const char *line, const char *end, char target[ORDER_TARGET_SIZE],
                            struct order *order);
 typedef void printer(FILE *stream, const char *target, const struct order *order);
+
+/* A name that is understood is the name of its target. */
+static void check_name(const char *name)
+{
+    struct steering_target target;
+    struct target_words words;
+    if (target_parse(ORDER_ON_MORE, name, &words, &target) &&
+        strcmp(target_name(&target).text, name) != 0)
+        abort();
+}
 
 static void check_order(const char *line, const char *end, parser *parse, printer *print)
 {
@@ -24,6 +35,7 @@ static void check_order(const char *line, const char *end, parser *parse, printe
         return;
     if (next <= line || next > end)
         abort();
+    check_name(target);
     FILE *stream = open_memstream(&printed, &size);
     print(stream, target, &order);
     fclose(stream);

@@ -26,21 +26,30 @@ def fixture_daemon(daemon_factory):
 
 
 @pytest.mark.sanitized
-def test_a_tag_gives_each_of_its_servers_an_order(daemon, session):
+def test_the_order_of_a_tag_lasts_until_its_resume(daemon, session):
     assert "3 servers have the weight 9" in run(daemon, "override-weight --tag blue 9")
     assert read(session, "order/weight") == dict.fromkeys(BLUE, "9")
     assert "noria resume --tag blue" in run(daemon, "drain --tag blue --reason new")
     session.set(servers(server("web", real("10.0.0.3", 80, tags("blue")))))
-    assert read(session, KIND) == dict.fromkeys(BLUE, "drain"), "a later server has no order"
+    blue = (*BLUE, "web 10.0.0.3")
+    assert read(session, KIND) == dict.fromkeys(blue, "drain")
     assert Verdict(session).status == "well"
-    run(daemon, "resume six 2001:db8::1")
+    assert "of the tag blue from root (new)" in run(daemon, "resume six 2001:db8::1", 1)
     daemon.stop()
     with daemon.start().session() as again:
-        assert read(again, "order/reason") == dict.fromkeys(BLUE[:2], "new")
+        assert read(again, "order/reason") == dict.fromkeys(blue, "new")
         assert "Taken back" in run(daemon, "resume --tag blue")
-        assert not read(again, KIND)
-    assert "had an order" in run(daemon, "resume --tag blue")
+        assert not read(again, KIND) and not again.get("tag-orders/tag/name")
+    assert "Taken back" not in run(daemon, "resume --tag blue")
     assert "the tag blue have the order override-weight 9 by root" in run(daemon, "log six")
+
+
+def test_a_tag_is_drained_before_it_has_servers(daemon, session):
+    assert "No server has the tag red yet" in run(daemon, "drain --tag red")
+    assert session.get("tag-orders/tag/name") == ["red"]
+    session.set(servers(server("new", real("10.0.0.3", 80, tags("red")) + real("10.0.0.4", 80),
+                               "192.0.2.2", 80)))
+    assert read(session, KIND) == {"new 10.0.0.3": "drain"}
 
 
 def test_noria_servers_selects_by_a_tag(daemon):
@@ -52,7 +61,7 @@ def test_noria_servers_selects_by_a_tag(daemon):
 
 
 @pytest.mark.parametrize("line, status, words", [
-    ("drain --tag red", 1, "has the tag red"), ("resume --tag Blue", 1, "has the tag Blue"),
+    ("drain --tag red --wait", 1, "has the tag red"), ("resume --tag Blue", 1, "has the tag Blue"),
     ("drain --tag <b>", 3, "tag"), ("drain --tag blue web", 3, "name a virtual server"),
     ("drain --tag blue --tag green", 3, "one tag"), ("override-weight --tag blue", 3, "a weight"),
     ("override-weight --tag blue 70000", 3, "65535"), ("resume web --timeout 5", 3, "--wait")])
@@ -80,33 +89,73 @@ def test_a_tag_leaves_the_work_of_others_alone(daemon, session):
     assert "10.0.0.1 port 80 of web stays out" in run(daemon, "override-weight --tag one 5")
     assert read(session, KIND) == {"web 10.0.0.1": "drain", "six 2001:db8::1": "override-weight"}
     run(daemon, "call virtual-server six real-server 2001:db8::1 80 force-down reason broken")
-    assert "has a force-down by root" in run(daemon, "drain --tag one --reason patch")
-    session.rpc(f'<resume-tag xmlns="{OPERATIONS}"><tag>one</tag><reason>patch</reason>'
-                "</resume-tag>")
+    run(daemon, "override-weight --tag one 6")
+    run(daemon, "drain --tag one --reason patch")
+    reply = session.rpc(f'<resume-tag xmlns="{OPERATIONS}"><tag>one</tag><reason>patch</reason>'
+                        "</resume-tag>")
+    assert "stays out, by its own force-down from root (broken)" in reply
     assert read(session, KIND) == {"web 10.0.0.1": "drain", "six 2001:db8::1": "force-down"}
     run(daemon, "resume --host 10.0.0.1")
-    assert list(read(session, KIND)) == ["six 2001:db8::1"]
+    assert read(session, "order/weight") == {"web 10.0.0.1": "6"}, "the weight has another reason"
+    run(daemon, "resume --tag one")
+    assert read(session, KIND) == {"six 2001:db8::1": "force-down"}
 
 
-def test_an_order_for_a_tag_names_the_drain_of_another_tag(daemon):
-    assert "already" not in run(daemon, "drain --tag blue") + run(daemon, "drain --tag blue")
-    assert "already has a drain by root" in run(daemon, "drain --tag one")
-    assert "serves again, although it had a drain" in run(daemon, "resume --tag one")
-    assert "serves again" in run(daemon, "override-weight --tag blue 2")
+def test_a_server_with_two_drained_tags_needs_both_resumes(daemon, session):
     run(daemon, "drain --tag blue")
-    assert "serves again" not in run(daemon, "resume --tag blue")
-
-
-def test_a_sorry_server_keeps_its_order_until_a_resume(daemon, session):
-    run(daemon, "drain --tag blue")
-    for line in ("rename virtual-server web shop", "commit",
-                 "delete virtual-server shop sorry-server 10.0.0.9:80 tag blue", "commit",
-                 "resume --tag blue", "drain --host 10.0.0.1", "resume --host 10.0.0.1"):
-        run(daemon, line)
-    assert read(session, KIND) == {"shop 10.0.0.9": "drain"}
-    assert "sorry-server[address='10.0.0.9']" in Verdict(session).conditions[0].resource
-    run(daemon, "resume shop")
+    run(daemon, "drain --tag one")
+    assert "2 servers stay out, by the drain of the tag blue" in run(daemon, "resume --tag one")
+    run(daemon, "override-weight --tag blue 2")
+    assert "no order to end" in run(daemon, "resume --tag one", 1)
+    assert "no order to end" in run(daemon, "resume web", 1)
+    assert read(session, KIND) == dict.fromkeys(BLUE, "drain")
+    assert "stay" not in run(daemon, "resume --tag blue")
     assert not read(session, KIND)
+
+
+def test_only_a_later_force_up_of_the_server_overrules_a_tag(daemon, session):
+    force_up = "call virtual-server six real-server 2001:db8::1 80 force-up"
+    for line, kind in ((force_up, "force-up"), ("drain --tag blue", "drain"),
+                       (force_up, "force-up"), ("resume six 2001:db8::1", "drain")):
+        run(daemon, line)
+        assert read(session, KIND)["six 2001:db8::1"] == kind
+
+
+def test_a_sorry_server_follows_its_tag(daemon, session):
+    run(daemon, "drain --tag blue")
+    for line in ("rename virtual-server web shop", "commit"):
+        run(daemon, line)
+    assert read(session, KIND)["shop 10.0.0.9"] == "drain"
+    assert any("sorry-server[address='10.0.0.9']" in condition.resource
+               for condition in Verdict(session).conditions)
+    run(daemon, "delete virtual-server shop sorry-server 10.0.0.9:80 tag blue")
+    run(daemon, "commit")
+    assert "shop 10.0.0.9" not in read(session, KIND)
+
+
+def effects(daemon, *lines):
+    """What the preview says of some edits, which are then discarded."""
+    for line in lines:
+        run(daemon, line)
+    said = " ".join(run(daemon, "validate").split())
+    run(daemon, "discard")
+    return said
+
+
+def test_the_preview_names_who_stays_out_and_who_escapes(daemon):
+    web = "virtual-server web real-server"
+    run(daemon, "drain --tag one --reason old")
+    said = effects(daemon, f"set {web} 10.0.0.3:80 tag one", f"set {web} 10.0.0.4:80")
+    assert "10.0.0.3 port 80 will get no clients, because of the drain of the tag one" in said
+    assert "Loss" not in said and "10.0.0.4" not in said and "10.0.0.1" not in said
+    assert "Loss: Virtual server web: 10.0.0.1 port 80 will get clients, since it escapes the " \
+           "drain of the tag one from root (old)" in effects(daemon, f"delete {web} 10.0.0.1:80 tag one")
+    assert "no real server that works" in effects(daemon, f"set {web} 10.0.0.2:80 tag one")
+    run(daemon, "resume --tag one")
+    run(daemon, "drain web 10.0.0.1")
+    renumber = (f"delete {web} 10.0.0.1:80", f"set {web} 10.0.0.1:8080 tag blue")
+    assert "Loss: Virtual server web: 10.0.0.1 port 8080 will get clients" in effects(daemon, *renumber)
+    assert "Loss" not in effects(daemon, *renumber, f"set {web} 10.0.0.1:8080 tag green")
 
 
 def test_a_tag_reaches_all_members(tmp_path):
@@ -115,8 +164,9 @@ def test_a_tag_reaches_all_members(tmp_path):
         with alpha.session() as first, bravo.session() as second:
             alpha.do("drain", "--tag", "blue")
             expect(second, KIND, dict.fromkeys(BLUE, "drain"))
-            bravo.do("override-weight", "--tag", "blue", "3")
-            expect(first, "order/weight", dict.fromkeys(BLUE, "3"))
+            bravo.do("override-weight", "--tag", "green", "3")
+            expect(first, "order/weight", dict.fromkeys(("web 10.0.0.2", "six 2001:db8::2"), "3"))
+        alpha.do("resume", "--tag", "green")
         bravo.stop()
         alpha.do("resume", "--tag", "blue", "--wait")
         in_sync(alpha, bravo.start())

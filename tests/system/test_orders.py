@@ -46,8 +46,8 @@ def test_an_order_holds_until_it_is_taken_back(session):
 
 def test_each_order_and_the_checks(session):
     judge(session, verdict("10.0.0.1", "down") + verdict("10.0.0.2", "up", more="<weight>5</weight>"))
-    for name, more, sums in [("force-up", "", (-1, 5)),
-                             ("override-weight", "<weight>9</weight>", (None, 9)),
+    for name, more, sums in [("override-weight", "<weight>9</weight>", (None, 9)),
+                             ("force-up", "", (9, 9)),  # the weight is another sort of order
                              ("drain", "", (0, 0)),  # a failed check cuts no connection
                              ("force-down", "", (None, None))]:
         for address, wanted in zip(("10.0.0.1", "10.0.0.2"), sums):
@@ -110,8 +110,7 @@ def test_a_whole_virtual_server(daemon):
 
 
 def test_bad_orders_are_refused(session):
-    error = refused(session, "resume", "10.0.0.1")
-    assert error.tag == "data-missing", error
+    assert re.search("<ended[^>]*>false<", act(session, "resume", "10.0.0.1"))
     error = refused(session, "drain", "10.0.0.9")
     assert error.tag == "data-missing"
     assert error.path.endswith("[name='web']/real-server[address='10.0.0.9'][port='80']")

@@ -34,7 +34,8 @@
 #define DRAINS .order = STEERING_ORDER_DRAIN
 #define DRAINED DRAINS, .drained = true
 #define LEAVES .order = STEERING_ORDER_LEAVE
-#define FORCED_UP .order = STEERING_ORDER_UP
+#define FORCED_UP_WITH(WEIGHT) .order = STEERING_ORDER_UP, .order_weight = WEIGHT
+#define FORCED_UP FORCED_UP_WITH(AS_SET)
 #define FORCED_DOWN .order = STEERING_ORDER_DOWN
 #define WEIGHS(WEIGHT) .order = STEERING_ORDER_WEIGHT, .order_weight = WEIGHT
 
@@ -93,6 +94,7 @@ static const struct row {
     {"force-down", {TCP}, {{REAL, UP}, {REAL, UP_INHIBITS, FORCED_DOWN}}, "1-", SERVES, MET},
     {"force-up", {TCP}, {{HEAVY, DOWN, FORCED_UP}}, "5", SERVES, MET},
     {"force-up and a check's weight", {TCP}, {{REAL, UP_WITH(7), FORCED_UP}}, "7", SERVES, MET},
+    {"force-up and a weight", {TCP_2}, {{REAL, DOWN, FORCED_UP_WITH(3)}}, "3", SERVES, MET},
     {"override-weight", {TCP_2}, {{REAL, UP_WITH(7), WEIGHS(3)}}, "3", SERVES, MET},
     {"with the weight 0", {TCP}, {{REAL, UP}, {REAL, UP, WEIGHS(0)}}, "1p", SERVES, MET},
     {"of a dead server", {TCP}, {{REAL, DOWN, WEIGHS(3)}}, "-", NOBODY, LOST},
@@ -335,15 +337,11 @@ static void orders_count_for_the_quorum(void **state)
         int32_t order_weight;
         uint32_t weight_up;
     } cases[] = {
-        {STEERING_UP, STEERING_ORDER_NONE, 0, 5},
-        {STEERING_UNCHECKED, STEERING_ORDER_NONE, 0, 5},
-        {STEERING_DOWN, STEERING_ORDER_NONE, 0, 0},
-        {STEERING_DOWN, STEERING_ORDER_UP, 0, 5},
-        {STEERING_UP, STEERING_ORDER_DOWN, 0, 0},
-        {STEERING_UP, STEERING_ORDER_DRAIN, 0, 0},
-        {STEERING_UP, STEERING_ORDER_LEAVE, 0, 0},
-        {STEERING_UP, STEERING_ORDER_WEIGHT, 9, 9},
-        {STEERING_DOWN, STEERING_ORDER_WEIGHT, 9, 0},
+        {STEERING_UP, STEERING_ORDER_NONE, 0, 5},   {STEERING_UNCHECKED, STEERING_ORDER_NONE, 0, 5},
+        {STEERING_DOWN, STEERING_ORDER_NONE, 0, 0}, {STEERING_DOWN, STEERING_ORDER_UP, AS_SET, 5},
+        {STEERING_DOWN, STEERING_ORDER_UP, 9, 9},   {STEERING_UP, STEERING_ORDER_DOWN, 0, 0},
+        {STEERING_UP, STEERING_ORDER_DRAIN, 0, 0},  {STEERING_UP, STEERING_ORDER_LEAVE, 0, 0},
+        {STEERING_UP, STEERING_ORDER_WEIGHT, 9, 9}, {STEERING_DOWN, STEERING_ORDER_WEIGHT, 9, 0},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
         assert_int_equal(

@@ -65,7 +65,7 @@ static void add_leaver(struct ipvs_leavers *leavers, const char *name, const str
                   .address = xstrdup(leaf_value(real, "address")),
                   .port = (uint16_t)leaf_number(real, "port"),
                   .timeout = (int64_t)leaf_number_or(removal, "timeout", STEERING_LEAVE_SECONDS),
-                  .yields = !removal,
+                  .is_graceful = removal,
                   .ties = steering_waits_for_ties(removal)});
 }
 
@@ -111,7 +111,7 @@ static void keep(struct ipvs_part *part, const struct lyd_node *real, struct ipv
     if (!*desired)
         *desired = ipvs_leaving_mark_desired(service, held);
     bool *stays = &(*desired)[was - held->destinations];
-    if (!*stays || !removal) /* Its own order may keep it for now. */
+    if (!*stays || !removal) /* Another order may keep it for now. */
         add_leaver(&part->leavers, leaf_value(service->node, "name"), real, removal);
     if (*stays)
         return;
@@ -173,16 +173,15 @@ void ipvs_leaving_order(struct agent *agent, const struct ipvs_leavers *leavers,
     for (size_t i = 0; i < leavers->count; i++) {
         struct ipvs_leaver *leaver = &leavers->list[i];
         struct steering_key key = key_of(leaver);
-        struct steering_server before;
         struct steering_order order = {.kind = STEERING_ORDER_LEAVE,
+                                       .source = STEERING_OF_REMOVAL,
                                        .since = clock_now(),
                                        .ties = leaver->ties,
-                                       .yields = leaver->yields};
+                                       .is_graceful = leaver->is_graceful};
         if (leaver->timeout)
             order.until = order.since + leaver->timeout * SECOND;
-        steering_read(agent, &key, &before);
-        leaver->before = before.order;
-        leaver->ordered = !leaver->yields || !before.order.kind;
+        leaver->before = steering_get_order(agent, &key, STEERING_OF_REMOVAL);
+        leaver->ordered = true;
         steering_set_order(agent, &key, &order, done, arg);
     }
 }

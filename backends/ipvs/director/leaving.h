@@ -20,10 +20,10 @@ struct ipvs_leaver {
     char *address;
     uint16_t port;
     int64_t timeout; /**< The longest wait in seconds. 0 means no limit. */
-    bool ties;    /**< Also wait for the clients that IPVS persistence still sends to the server. */
-    bool yields;  /**< See struct steering_order. */
+    bool ties; /**< Also wait for the clients that IPVS persistence still sends to the server. */
+    bool is_graceful; /**< See struct steering_order. */
     bool ordered; /**< The LEAVE override, which keeps the server while it drains, has been set. */
-    struct steering_order before; /**< The server's previous override, for a rollback. */
+    struct steering_order before; /**< The server's previous removal, for a rollback. */
 };
 
 /**

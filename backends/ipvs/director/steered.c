@@ -156,7 +156,8 @@ static void place_servers(struct steer *steer, const char *name)
     }
 }
 
-/* A removed server stays as the kernel has it, with weight 0, under LEAVE or its former order. */
+/* A removed server stays as the kernel has it, with weight 0, under its removal or another order.
+ */
 static void keep_leaving(const struct steer *steer, const struct steering_row *row, bool *desired)
 {
     struct ipvs_service *service = steer->service;
@@ -170,7 +171,7 @@ static void keep_leaving(const struct steer *steer, const struct steering_row *r
     if (!stays || desired[stays - steer->held->destinations])
         return;
     const struct lyd_node *real = steering_configured_in(service->node, &key);
-    if (order->kind != STEERING_ORDER_LEAVE &&
+    if (!order->leaves &&
         ((real && ipvs_desired_enabled(real)) || child_node(service->node, "graceful-removal") ||
          !ipvs_weight_0_suffices(steer->engine, service) ||
          (steer->sweeps && !(stays->active + stays->inactive))))
@@ -228,7 +229,8 @@ static void steer_service(struct steer *steer)
     struct steering_row *rows;
     size_t count;
     /* Otherwise each real server has its configured weight. */
-    if (steering_knows(agent, name) || service->sorry_count || !strcmp(service->scheduler, "mh"))
+    if (steering_knows(agent, service->node, name) || service->sorry_count ||
+        !strcmp(service->scheduler, "mh"))
         place_servers(steer, name);
     steering_orders(agent, name, &rows, &count);
     bool *desired = count && steer->held ? ipvs_leaving_mark_desired(service, steer->held) : NULL;
