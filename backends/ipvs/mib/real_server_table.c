@@ -44,6 +44,8 @@ static const struct snmp_column columns[] = {
     {32, READ_ONLY, KIND_ENUM, "health/status/state", NULL, NULL},
     {33, READ_ONLY, KIND_ENUM, "order/kind", NULL, NULL},
     {34, READ_ONLY, KIND_TIME_SINCE, "order/since", NULL, NULL},
+    {35, READ_ONLY, KIND_ENUM, "order/source", NULL, NULL},
+    {36, READ_ONLY, KIND_STRING, "order/tag", NULL, NULL},
 };
 
 const struct snmp_table real_server_table = {

@@ -5,6 +5,8 @@ const struct snmp_table *const ipvs_tables[] = {
     &real_server_table,
     &packet_filter_table,
     &director_table,
+    &tag_order_table,
+    &server_order_table,
     &keepalived_group_table,
     &keepalived_member_table,
     &keepalived_virtual_server_table,

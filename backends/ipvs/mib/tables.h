@@ -13,6 +13,8 @@ extern const struct snmp_table virtual_server_table;
 extern const struct snmp_table real_server_table;
 extern const struct snmp_table packet_filter_table;
 extern const struct snmp_table director_table;
+extern const struct snmp_table tag_order_table;
+extern const struct snmp_table server_order_table;
 extern const struct snmp_table keepalived_group_table;
 extern const struct snmp_table keepalived_member_table;
 extern const struct snmp_table keepalived_virtual_server_table;
