@@ -102,6 +102,11 @@ static int compare_paths(const void *a, const void *b)
                   (*(struct view_condition *const *)b)->path);
 }
 
+bool view_is_tag_order(const struct view_condition *condition)
+{
+    return !strcmp(condition->kind, "tag-order");
+}
+
 bool view_status_is_cut(const struct lyd_node *node)
 {
     return data_count(node, "reason") < data_number(node, "number-of-reasons") ||

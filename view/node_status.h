@@ -120,6 +120,9 @@ enum tone view_node_tone(const struct view_status *node_status, const struct lyd
  */
 const char *view_headline(const struct view_status *node_status, enum tone tone);
 
+/** Return whether a condition is an operator's order for a tag. */
+[[nodiscard]] bool view_is_tag_order(const struct view_condition *condition);
+
 /**
  * Convert a YANG instance path into its node names and key values, each followed by VIEW_STEP.
  * Containers named "status" are left out, so that an object has the same path in the configuration

@@ -19,10 +19,11 @@
     "[{health/status/served-by=backup-pool}, backup pool serves|"                                  \
     "{health/status/served-by=sorry-page}, sorry page]"
 
-/* The order in force on a real or sorry server. */
-#define ORDER                                                                                      \
-    "{order/kind!=leave}{order/kind?}[{order/drained=true}drained|{order/kind}]"                   \
-    "[ {order/weight}][ by {order/owner}][ {order/since:age} ago][: {order/reason}]"
+/* Where an order comes from. The server's own order has no words here. */
+#define SOURCE                                                                                     \
+    "{source=tag}tag {tag}[{team?}, by a team]|{source=host}host[{team?}, by a team]|"             \
+    "{source=member-maintenance}member in maintenance|{source=setting}configured|"                 \
+    "{source=compute-pool}compute pool"
 
 /* Where a real server's place in the kernel's table does not follow from its check's result. */
 #define PLACE                                                                                      \
@@ -127,6 +128,42 @@ static void write_why(FILE *out, const struct view_row *row)
     fputs(view_find_check_error(row->object), out);
 }
 
+/* @param row Its object is the order. */
+static void write_order(FILE *out, const struct view_row *row, bool is_drained, bool is_alone)
+{
+    const char *kind = is_drained ? "drained" : data_text(row->object, "kind");
+    const char *reason = data_text(row->object, "reason");
+    AUTO_FREE char *terms = view_text(row, "[ {weight}][ by {owner}][ {since:age} ago]");
+    AUTO_FREE char *source = view_text(row, SOURCE);
+    fprintf(out, "%s%s", kind, terms);
+    if (*source || !is_alone)
+        fprintf(out, " (%s)", *source ? source : "this server");
+    if (*reason)
+        fprintf(out, ": %s", reason);
+}
+
+/* Write all orders on a real or sorry server, the one in force first. STATE shows a removal. */
+static void write_orders(FILE *out, const struct view_row *row)
+{
+    const struct lyd_node *server = row->object;
+    /* An agent of 0.8.0 has only the order in force. */
+    const char *list = data_find(server, "covering-order") ? "covering-order" : "order";
+    const bool is_alone = data_count(server, list) == 1;
+    bool is_first = true;
+    DATA_FOR(server, list, order) {
+        if (!data_find(order, "kind") || data_is(order, "kind", "leave"))
+            continue;
+        const bool is_drain = data_is(order, "kind", "drain");
+        const bool is_overruled = data_is(server, "order/kind", "force-up") &&
+                                  (is_drain || data_is(order, "kind", "force-down"));
+        if (!is_first)
+            fputs(is_overruled ? "; overruled: " : "; also ", out);
+        write_order(out, &(struct view_row){.table = row->table, .object = order},
+                    is_drain && data_is(server, "order/drained", "true"), is_alone);
+        is_first = false;
+    }
+}
+
 static const struct view_column real_columns[] = {
     {"REAL SERVER", "{:endpoint}", .ink = INK_NAME, .shrinks = SHRINK_LATE},
     {"STATE", PLACE "{*}", .ink = INK_STATE},
@@ -140,7 +177,7 @@ static const struct view_column real_columns[] = {
     {"WHY", .cell = write_why, .shrinks = SHRINK_WRAP},
     {"TAGS", "{tag:all}", .shrinks = SHRINK_SPARE},
     {"DESCRIPTION", "{description}", .shrinks = SHRINK_SPARE},
-    {"ORDER", ORDER, .shrinks = SHRINK_WRAP_BELOW},
+    {"ORDER", .cell = write_orders, .shrinks = SHRINK_WRAP_BELOW},
     {0},
 };
 

@@ -129,6 +129,7 @@ void page_put_conditions(struct page_writer *page, bool notes)
                  notes                              ? condition->nature
                  : condition->tone == TONE_CRITICAL ? "critical"
                                                     : "warning");
+        text_add_string(&page->body, view_is_tag_order(condition) ? "tag " : "");
         put_name(page, condition->resource, "");
         html_put(&page->body, " <span class=\"type\">%s</span></p><p>%s</p></div></li>",
                  notes ? condition->state : condition->kind, condition->text);

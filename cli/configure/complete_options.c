@@ -158,6 +158,13 @@ static const struct source {
                                                     "</real-server></virtual-server>"
                                                     "</virtual-servers>",
      "real-server", "address", "a real server"},
+    {" --tag ", " resume ", "<tag-orders" NAMESPACE("operations") "<tag><name/></tag></tag-orders>",
+     "tag", "name", "a tag with an order"},
+    {" --tag ", " drain override-weight servers ",
+     "<virtual-servers" NAMESPACE("virtual-server") "<virtual-server><real-server><tag/>"
+                                                    "</real-server></virtual-server>"
+                                                    "</virtual-servers>",
+     "tag", "", "a tag of real servers"},
     {" graph log rename ", NULL,
      "<virtual-servers" NAMESPACE("virtual-server") "<virtual-server><name/></virtual-server>"
                                                     "</virtual-servers>",

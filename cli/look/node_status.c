@@ -152,11 +152,12 @@ static void show_list(const struct view_status *node_status, const struct look_c
         const struct view_condition *condition = &node_status->conditions[i];
         if ((condition->tone == TONE_NOTED) != notes || !is_chosen(condition, choice))
             continue;
-        if (count++ >= LINES_MOST) {
+        /* An order for a tag lasts, and may show nowhere else. */
+        if (count++ >= LINES_MOST && !view_is_tag_order(condition)) {
             more++;
             continue;
         }
-        AUTO_FREE char *name = path_name(condition->resource, false);
+        AUTO_FREE char *name = path_name(condition->resource, view_is_tag_order(condition));
         table_cell(table, look_colour_of(condition->tone), "%s",
                    notes                              ? condition->nature
                    : condition->tone == TONE_CRITICAL ? "critical"

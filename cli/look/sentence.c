@@ -25,6 +25,8 @@
 #define REAL "{@} of virtual server {virtual-server}"
 #define SELECTED "servers with the [tag {tag}|address {address}]"
 #define TERMS "[ until {until}][: {reason}]"
+/* A server's drain outlasts its time "until", which only cuts the connections. */
+#define SERVER_TERMS "[{kind=drain}[ (connections are cut at {until})]| until {until}][: {reason}]"
 
 /*
  * The sentence templates for general events. An engine can supply the templates for its own events
@@ -44,15 +46,18 @@ static const struct event_sentence sentences[] = {
      "{weight-up}, and {quorum} is needed]"},
     {"quorum-change", NULL, NULL, "Virtual server {virtual-server} has its quorum"},
     {"order-change", "kind", "none",
-     "The order on [real server {@} of ]virtual server {virtual-server} has ended[, taken back by "
-     "{owner}]|The order on the " SELECTED " has ended, taken back by {owner}"},
+     "The order on [[real server {@} of ]virtual server {virtual-server}|the tag "
+     "{tag}|the " SELECTED "] has ended[ in {reached}][, taken back by {owner}]"},
     {"order-change", "reached", "*",
-     "The " SELECTED " have the order {kind}[ {weight}] by {owner}" TERMS},
+     "The " SELECTED " have the order {kind}[ {weight}][ by {owner}][ in {reached}]" SERVER_TERMS},
+    {"order-change", "tag", "*",
+     "The tag {tag} has the order {kind}[ {weight}][ by {owner}][{kind=drain}| until {until}][: "
+     "{reason}]"},
     {"order-change", "address", "*",
-     "Real server " REAL " has the order {kind}[ {weight}][ by {owner}]" TERMS},
+     "Real server " REAL " has the order {kind}[ {weight}][ by {owner}]" SERVER_TERMS},
     {"order-change", NULL, NULL,
      "All real servers of virtual server {virtual-server} have the order {kind}[ {weight}][ by "
-     "{owner}]" TERMS},
+     "{owner}]" SERVER_TERMS},
     {"resource-order", "kind", "none",
      "The order on {resource} has ended[, taken back by {owner}]"},
     {"resource-order", "owner", "*", "{owner} ordered {kind} for {resource}" TERMS},
@@ -165,13 +170,17 @@ static void write_value(FILE *out, const struct lysc_node *leaf, const char *val
 static bool write_leaf(FILE *out, const char *name, const void *arg)
 {
     const struct lyd_node *event = arg;
+    const char *kind = after_prefix(name, "kind=");
+    if (kind)
+        return data_is(event, "kind", kind);
     const struct lyd_node *leaf = data_find(event, strcmp(name, "@") ? name : "address");
     const char *value = leaf ? lyd_get_value(leaf) : NULL;
     if (value && !strcmp(name, "cause"))
         value = describe_cause(value);
     else if (value && !strcmp(name, "quorate"))
         value = strcmp(value, "true") ? "no" : "yes";
-    if (!value || !*value)
+    /* A team's order has one event for each virtual server. A wider order may reach thousands. */
+    if (!value || !*value || (!strcmp(name, "reached") && data_next(leaf)))
         return false;
     if (out && *name == '@')
         fputs(format_endpoint(event).text, out);

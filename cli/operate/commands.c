@@ -12,7 +12,8 @@ static const char drain_help[] =
     "[2001:db8::1]:80, or its address alone. Without REAL, all real servers drain.\n"
     "  --host ADDRESS     in place of SERVER: all real servers with this address,\n"
     "                     also those that are configured later\n"
-    "  --tag TAG          in place of SERVER: all servers that have this tag now\n"
+    "  --tag TAG          in place of SERVER: all servers that have this tag,\n"
+    "                     also those that get it later\n"
     "  --reason TEXT      why, for others to read\n"
     "  --timeout TIME     close the connections that are left then; 0: never;\n"
     "                     default: 300s\n"
@@ -48,20 +49,21 @@ const struct command operate_commands[] = {
      .run = operate_resume,
      .gives_orders = true,
      .help = "  --host ADDRESS     in place of SERVER: the order for a host\n"
-             "  --tag TAG          in place of SERVER: the orders of all servers with this tag\n"
+             "  --tag TAG          in place of SERVER: the drain and the weight of a tag\n"
              "  --wait             first wait until the servers pass their checks\n"
              "  --timeout TIME     with --wait: fail after this time, and resume nothing;\n"
              "                     0: never; default: 300s\n"
              "  --director [NAME]  in place of SERVER: the drain of a director\n"
              "  --vrrp NAME        in place of SERVER: the order on one VRRP instance\n"
-             "  --force            take addresses back although this node is not ready\n"},
+             "  --force            take addresses back although this node is not ready\n"
+             "\nA resume ends only the orders of what it names, and says which others hold.\n"},
     {.name = "override-weight",
      .usage = "SERVER [REAL] WEIGHT",
      .most = ANY_WORDS,
      .summary = "Give real servers another weight, without a commit",
      .run = operate_override_weight,
      .gives_orders = true,
-     .help = "  --tag TAG          in place of SERVER: all servers that have this tag now\n"
+     .help = "  --tag TAG          in place of SERVER: all servers that have or get this tag\n"
              "  --reason TEXT      why, for others to read\n"
              "  --for TIME         end the order after this time\n"},
     {.name = "fail-over",

@@ -20,9 +20,6 @@
 #include "view/data.h"
 #include "view/format.h"
 
-/* With the member's name, this is the reason of a drain that a maintenance has ordered. */
-#define MAINTENANCE_REASON "noria group maintenance "
-
 /*
  * This many connections without any reply indicate a fault rather than chance. The agent uses the
  * same limit.
@@ -127,20 +124,6 @@ static void check_node_status(struct diagnosis *diagnosis, const struct view_sta
             cause->text);
 }
 
-/*
- * Return whether an operator has drained the whole host with this address. A real server at that
- * address then inherits the drain from the host.
- */
-static bool is_of_host(struct session *session, const char *address)
-{
-    AUTO_TREE struct lyd_node *data = NULL;
-    bool found = false;
-    session_get(session, "<host-orders xmlns=\"urn:noria:yang:noria-operations\"/>", &data, NULL);
-    DATA_FOR(data_sibling(data, "host-orders"), "host", host)
-        found |= data_is(host, "address", address);
-    return found;
-}
-
 static bool has_enabled_real(const struct lyd_node *server)
 {
     DATA_FOR(server, "real-server", real)
@@ -154,11 +137,11 @@ static bool has_enabled_real(const struct lyd_node *server)
  * commit the change.
  */
 static void advise_change(struct diagnosis *diagnosis, const struct lyd_node *real,
-                          const char *verb, const char *words)
+                          const char *words)
 {
     table_cell(diagnosis->table, PLAIN,
-               "noria %s virtual-server %s real-server %s %s %s; noria commit", verb,
-               diagnosis->name, data_text(real, "address"), data_text(real, "port"), words);
+               "noria set virtual-server %s real-server %s %s %s; noria commit", diagnosis->name,
+               data_text(real, "address"), data_text(real, "port"), words);
 }
 
 /* A VRRP backup that is a real server itself gives the other real servers weight 0. */
@@ -186,15 +169,10 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real,
     if (data_is(real, "enabled", "false") && !any_enabled) {
         diagnosis_begin_line(diagnosis, STATUS_CRITICAL, where.text);
         table_cell(diagnosis->table, PLAIN, "is not enabled");
-        advise_change(diagnosis, real, "set", "enabled true");
+        advise_change(diagnosis, real, "enabled true");
     }
-    if (data_find(real, "maintenance/order") && !data_is(real, "maintenance/order", "force-up")) {
-        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
-        table_cell(diagnosis->table, PLAIN, "gets no clients by its configured maintenance: %s %s",
-                   data_text(real, "maintenance/order"), data_text(real, "maintenance/reason"));
-        advise_change(diagnosis, real, "delete", "maintenance");
+    if (diagnosis_check_orders(diagnosis, real))
         return;
-    }
     if (data_is(real, "health/status/exception", "kept"))
         SAY(diagnosis, STATUS_WARNING, where.text, "mend the check, or drain the server",
             "gets clients by min-servers, but is down: %s", error);
@@ -205,21 +183,7 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real,
     if (data_is(real, "enabled", "false") || !strcmp(state, "active") || !*state ||
         !strcmp(state, "disabled") || !strcmp(state, "unknown"))
         return;
-    if (data_find(real, "order")) {
-        diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
-        table_cell(diagnosis->table, PLAIN, "gets no clients by an order of %s: %s %s",
-                   data_text(real, "order/owner"), data_text(real, "order/kind"),
-                   data_text(real, "order/reason"));
-        const char *reason = data_text(real, "order/reason");
-        if (starts_with(reason, MAINTENANCE_REASON))
-            table_cell(diagnosis->table, PLAIN, "noria group take-back %s",
-                       reason + strlen(MAINTENANCE_REASON));
-        else if (is_of_host(diagnosis->session, data_text(real, "address")))
-            table_cell(diagnosis->table, PLAIN, "noria resume --host %s",
-                       data_text(real, "address"));
-        else
-            table_cell(diagnosis->table, PLAIN, "noria resume %s %s", diagnosis->name, where.text);
-    } else if (!strcmp(state, "drained") && is_left_to_master(diagnosis, real)) {
+    if (!strcmp(state, "drained") && is_left_to_master(diagnosis, real)) {
         SAY(diagnosis, STATUS_WELL, where.text, "", "gets its clients from the master");
     } else if (data_is(real, "health/status/exception", "other-role")) {
         SAY(diagnosis, STATUS_WELL, where.text, "", "has another role, by its health checks");
@@ -230,7 +194,7 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real,
                (!strcmp(state, "withdrawn") && data_is(real, "weight", "0"))) {
         diagnosis_begin_line(diagnosis, STATUS_WARNING, where.text);
         table_cell(diagnosis->table, PLAIN, "gets no clients: its weight is 0");
-        advise_change(diagnosis, real, "set", "weight 1");
+        advise_change(diagnosis, real, "weight 1");
     } else if (!strcmp(state, "withdrawn") || !strcmp(state, "drained")) {
         SAY(diagnosis, STATUS_WARNING, where.text, "mend the service, or the check",
             "is down by its health checks: %s", *error ? error : "they have not passed yet");
@@ -242,13 +206,12 @@ static void check_real(struct diagnosis *diagnosis, const struct lyd_node *real,
 /* Add a line for a sorry server that is down or drained. */
 static void check_sorry(struct diagnosis *diagnosis, const struct lyd_node *sorry)
 {
-    const bool is_out = data_find(sorry, "order") && !data_find(sorry, "order/weight");
-    if (!is_out && (!data_is(sorry, "health/status/state", "down") ||
-                    data_is(sorry, "health/status/exception", "other-role")))
+    if (diagnosis_check_orders(diagnosis, sorry) ||
+        !data_is(sorry, "health/status/state", "down") ||
+        data_is(sorry, "health/status/exception", "other-role"))
         return;
     AUTO_FREE char *state = view_describe_sorry(sorry);
-    SAY(diagnosis, STATUS_WARNING, format_endpoint(sorry).text,
-        is_out ? "see 'noria status' for its order" : "mend the service, or the check",
+    SAY(diagnosis, STATUS_WARNING, format_endpoint(sorry).text, "mend the service, or the check",
         "this sorry server%s", state);
 }
 

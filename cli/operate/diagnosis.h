@@ -85,6 +85,12 @@ const char *diagnosis_first_address(const struct diagnosis *diagnosis);
 /** Return whether a virtual server's protocol is TCP, which is the default. */
 bool diagnosis_is_tcp(const struct diagnosis *diagnosis);
 
+/**
+ * Add a line for each order that keeps a real or sorry server out, and return whether there is any.
+ * Defined in diagnose_orders.c.
+ */
+bool diagnosis_check_orders(struct diagnosis *diagnosis, const struct lyd_node *server);
+
 /** Add the lines about IP forwarding and rp_filter. Defined in diagnose_node.c. */
 void diagnosis_check_kernel_settings(struct diagnosis *diagnosis);
 

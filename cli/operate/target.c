@@ -2,12 +2,11 @@
 
 #include <ctype.h>
 #include <getopt.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup_tree.h"
-#include "cli/configure/candidate.h"
 #include "cli/grammar/capture.h"
 #include "cli/grammar/endpoint.h"
 #include "cli/grammar/quantity.h"
@@ -20,9 +19,8 @@
 #define HOST "/noria-operations:drain-host/"
 #define WEIGH "/noria-operations:override-weight-tag/"
 #define REALS_OF                                                                                   \
-    "<virtual-server><name>%s</name><real-server><address>%s</address>" SERVER_ORDER               \
-    "</real-server></"                                                                             \
-    "virtual-server>"
+    "<virtual-server><name>%s</name><real-server><address>%s</address><port/></real-server>"       \
+    "</virtual-server>"
 
 void target_release(struct target *target)
 {
@@ -30,46 +28,29 @@ void target_release(struct target *target)
     free(target->port);
 }
 
-static bool is_target(const struct lyd_node *real, const struct target *target)
-{
-    return !target->address ||
-           (data_is(real, "address", target->address) && data_is(real, "port", target->port));
-}
-
 /*
- * Read the real servers of a virtual server: this member's with their state, or the settings of the
- * whole group's. If the user has named an address, read only those at that address. server->server
- * is NULL if there is no such virtual server.
+ * Read the configured real servers of a virtual server, which include those of other members. If
+ * the user has named an address, read only those at that address. server->server is NULL if there
+ * is no such virtual server.
  */
-static enum outcome read_reals(struct session *session, const struct target *target, bool of_group,
-                               struct operate_server *server, struct error *err)
+static void read_reals(struct session *session, const struct target *target,
+                       struct operate_server *server)
 {
     struct endpoint_address real;
     const bool is_named = endpoint_read_address(target->real_text.text, &real);
     AUTO_FREE char *text = format_xml(target->server);
     AUTO_FREE char *filter = xformat(FILTER_SERVERS_BEGIN REALS_OF FILTER_SERVERS_END, text,
                                      is_named ? real.address : "");
-    const enum outcome outcome =
-        of_group ? session_get_config(session, NC_DATASTORE_RUNNING, filter, &server->data, err)
-                 : session_get(session, filter, &server->data, err);
+    session_get_config(session, NC_DATASTORE_RUNNING, filter, &server->data, NULL);
     /* An empty name in the filter matches every virtual server. */
     server->server =
         *target->server ? data_find(data_sibling(server->data, "virtual-servers"), "virtual-server")
                         : NULL;
-    return outcome;
 }
 
 static void server_clear(struct operate_server *server)
 {
     lyd_free_all(server->data);
-}
-
-static size_t count_targets(const struct lyd_node *server, const struct target *target)
-{
-    size_t count = 0;
-    DATA_FOR(server, "real-server", real)
-        count += is_target(real, target);
-    return count;
 }
 
 /* Find "ADDRESS", "ADDRESS:PORT" or "[ADDRESS]:PORT" among the real servers. */
@@ -98,71 +79,20 @@ static enum status find_real(const struct lyd_node *server, const char *word, st
     return STATUS_WELL;
 }
 
-/*
- * If this drain replaces another user's order, or drops the reason of an earlier order, describe
- * that order in target->replaced.
- * @param order A node with the leaves owner, reason and since. May be NULL.
- */
-static void note_replaced(struct session *session, const struct lyd_node *order, const char *kind,
-                          struct target *target)
-{
-    CLEANUP(company_clear) struct company company = {0};
-    const char *owner = data_text(order, "owner"), *reason = data_text(order, "reason");
-    if (!*owner || *target->replaced)
-        return;
-    company_read(session, &company);
-    if (!company.self || strcmp(company.self, owner) != 0 || (*reason && !target->reason))
-        snprintf(target->replaced, sizeof(target->replaced),
-                 "the %.20s that %.64s ordered %.20s ago%s%.255s%s", kind, owner,
-                 format_age(data_text(order, "since")).text, *reason ? " (" : "", reason,
-                 *reason ? ")" : "");
-}
-
-static void note_replaced_of_host(struct session *session, struct target *target)
-{
-    AUTO_TREE struct lyd_node *data = NULL;
-    session_get(session, HOST_ORDERS, &data, NULL);
-    DATA_FOR(data, "host", host)
-        if (data_is(host, "address", target->host))
-            note_replaced(session, host, "drain", target);
-}
-
-static void note_replaced_of_server(struct session *session, const struct lyd_node *server,
-                                    struct target *target)
-{
-    const char *asked = "";
-    DATA_FOR(server, "real-server", real) {
-        if (!is_target(real, target) || data_is(real, "order/owner", asked))
-            continue;
-        asked = data_text(real, "order/owner");
-        note_replaced(session, data_find(real, "order"), data_text(real, "order/kind"), target);
-    }
-}
-
 /* Find the target among the real servers of all members. @param one The user has named one. */
 static enum status find_reals(struct session *session, const char *command, bool one,
                               struct target *target)
 {
     CLEANUP(server_clear) struct operate_server own = {0};
     CLEANUP(server_clear) struct operate_server group = {0};
-    struct error err = {0};
-    read_reals(session, target, true, &group, NULL);
-    if (group.server && read_reals(session, target, false, &own, &err) != DONE)
-        return command_failed(&err);
+    read_reals(session, target, &group);
     if (!group.server && !operate_read(session, target->server, &own)) {
         director_suggest_option(session, command, target->server);
         fail_over_mention(session, command, target->server);
         return STATUS_UNKNOWN;
     }
-    if (one && find_real(group.server ? group.server : own.server, target->real_text.text,
-                         target) != STATUS_WELL)
-        return STATUS_UNKNOWN;
-    const size_t here = count_targets(own.server, target);
-    target->here = here;
-    target->elsewhere = count_targets(group.server, target) > here;
-    if (!strcmp(command, "drain"))
-        note_replaced_of_server(session, own.server, target);
-    return STATUS_WELL;
+    return one ? find_real(group.server ? group.server : own.server, target->real_text.text, target)
+               : STATUS_WELL;
 }
 
 /* Set `values`, whose index is an option's letter. */
@@ -230,8 +160,6 @@ enum status target_read(struct session *session, int argc, char **argv, struct t
         !command_value(session, WEIGH "duration", values['f'], &target->duration))
         return STATUS_UNKNOWN;
     target->host = target->host ? target->host_text.text : NULL;
-    if (target->host && !strcmp(argv[0], "drain"))
-        note_replaced_of_host(session, target);
     if (!words)
         return STATUS_WELL;
     target->server = look_server_name(session, argv[0], argv[optind], &target->server_text);
@@ -243,7 +171,18 @@ static void add_input(FILE *out, const char *name, const struct format *value)
     format_element(out, name, *value->text ? value->text : NULL);
 }
 
-char *target_make_request(const struct target *target, const char *name)
+/* Add the inputs that make up the order itself. */
+static void add_terms(FILE *out, const struct target *target, const char *name)
+{
+    add_input(out, "weight", &target->weight);
+    format_element(out, "reason", target->reason);
+    add_input(out, "duration", &target->duration);
+    if (!strcmp(name, "drain"))
+        add_input(out, "timeout", &target->timeout);
+    format_element(out, "force", target->force ? "true" : NULL);
+}
+
+char *target_make_request(const struct target *target, const char *name, struct target_wait wait)
 {
     const char *suffix = target->host ? "-host" : target->tag ? "-tag" : "";
     struct capture request;
@@ -260,49 +199,16 @@ char *target_make_request(const struct target *target, const char *name)
     fprintf(out, "<%s%s xmlns=\"" OPERATIONS "\">", name, suffix);
     format_element(out, "address", target->host);
     format_element(out, "tag", target->tag);
-    add_input(out, "weight", &target->weight);
-    format_element(out, "reason", target->reason);
-    add_input(out, "duration", &target->duration);
-    if (!strcmp(name, "drain"))
-        add_input(out, "timeout", &target->timeout);
-    format_element(out, "force", target->force ? "true" : NULL);
+    if (wait.gives_no_order)
+        format_element(out, "only-wait", "true");
+    else
+        add_terms(out, target, name);
+    if (wait.seconds)
+        fprintf(out, "<wait>%" PRIu32 "</wait>", wait.seconds);
     fprintf(out, "</%s%s>", name, suffix);
     if (target->address)
         fputs("</real-server>", out);
     if (target->server)
         fputs("</virtual-server>" FILTER_SERVERS_END, out);
     return capture_end(&request);
-}
-
-enum outcome target_read_servers(struct session *session, const struct target *target,
-                                 const char *content, struct target_servers *servers,
-                                 struct error *err)
-{
-    static const char *const lists[] = {"real-server", "sorry-server"};
-    const size_t list_count = target->server ? 1 : COUNT(lists);
-    struct capture request;
-    FILE *out = capture_begin(&request);
-    fputs(FILTER_SERVERS_BEGIN "<virtual-server>", out);
-    format_element(out, "name", target->server);
-    for (size_t i = 0; i < list_count; i++) {
-        fprintf(out, "<%s>", lists[i]);
-        format_element(out, "address", target->host ? target->host : target->address);
-        format_element(out, "port", target->port);
-        format_element(out, "tag", target->tag);
-        fprintf(out, "%s</%s>", content, lists[i]);
-    }
-    fputs("</virtual-server>" FILTER_SERVERS_END, out);
-    AUTO_FREE char *filter = capture_end(&request);
-    const enum outcome outcome = session_get(session, filter, &servers->data, err);
-    DATA_FOR(servers->data, "virtual-server", server)
-        for (size_t i = 0; i < list_count; i++)
-            DATA_FOR(server, lists[i], one)
-                ARRAY_APPEND(servers->list, servers->count, servers->room, one);
-    return outcome;
-}
-
-void target_servers_clear(struct target_servers *servers)
-{
-    lyd_free_all(servers->data);
-    free(servers->list);
 }

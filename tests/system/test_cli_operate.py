@@ -37,7 +37,7 @@ def test_cli_names_the_single_drains_of_a_host(daemon, session):
         assert noria(daemon, "drain", *words).status == 0
     assert sum_of(session, ONE, 465, "mail") == sum_of(session, "2001:db8::1") == 0
     refused = noria(daemon, "resume", "--host", ONE)
-    lines = re.findall("'(noria .*)'", refused.err)
+    lines = re.findall("'(noria .*?)'", refused.err)
     assert refused.status == 1 and len(lines) == 2
     follow_advice("; ".join(lines), daemon)
     assert sum_of(session, ONE) == sum_of(session, ONE, 465, "mail") == -1
@@ -52,11 +52,9 @@ def test_cli_refuses_a_resume_with_advice_that_works(daemon, session):
     follow_advice("; ".join(advised()), daemon)
     wait_for(lambda: sum_of(session, ONE) == -1, "the maintenance to end")
     assert noria(daemon, "drain", "--host", ONE).status == 0
-    whole, alone = advised()
-    follow_advice(alone, daemon)
-    assert (sum_of(session, ONE), sum_of(session, ONE, 25, "mail")) == (-1, 0)
-    follow_advice(whole, daemon)
-    assert sum_of(session, ONE, 25, "mail") == -1
+    assert (sum_of(session, ONE), sum_of(session, ONE, 25, "mail")) == (0, 0)
+    follow_advice(advised()[0], daemon)
+    assert (sum_of(session, ONE), sum_of(session, ONE, 25, "mail")) == (-1, -1)
 
 
 def test_cli_graph_gives_advice_that_works(daemon):
@@ -104,7 +102,7 @@ def test_cli_says_what_is_wrong_with_an_order(daemon, session):
             (["drain", "web", "--reason"], 3, "--reason needs a value"),
             (["drain", "--host", "web"], 3, "web"),
             (["drain", "--host", "10.9.9.9"], 1, "10.9.9.9"),
-            (["resume", "web", ONE], 1, "no order"), (["resume", "--host", ONE], 1, "no order"),
+            (["resume", "--host", "10.9.9.9"], 1, "10.9.9.9"),
             (["resume", "web", "--now"], 3, "no option --now")):
         done = noria(daemon, *words)
         assert (done.status, done.out) == (status, "") and said in done.err, (words, done)

@@ -272,3 +272,14 @@ def test_metrics_page_agrees_with_the_command_under_traffic(ipvs, daemon_factory
     assert cells("pool")["pool"][2] == "quorum lost, backup pool serves"
     wait_for(rates_agree, "equal rates")
     wait_for(peaks_agree, "equal peaks")
+
+
+def test_metrics_page_lists_all_orders_on_a_server_and_those_of_tags(daemon, port):
+    commit(daemon, "set virtual-server web address 192.0.2.1:80 real-server 10.0.0.1:80 tag blue",
+           "set virtual-server web real-server 10.0.0.2:80")
+    for line in ("drain --tag red --reason later", "drain --tag blue --reason new",
+                 "call virtual-server web real-server 10.0.0.1:80 force-down reason broken"):
+        assert noria(daemon, *line.split()).status == 0
+    wait_for_text(port, "server-web", r"force-down by root [^(]*\(this server\): broken; "
+                                      r"also drain by root [^(]*\(tag blue\): new")
+    wait_for_text(port, "notes", r"tag red .*later")
