@@ -72,7 +72,7 @@ def test_a_real_server_is_drained(fleet):
         session.set(servers(server("web", real("10.0.0.1", 80), "192.0.2.10", 80)))
         where = {"service": "web", "address": "10.0.0.1", "real_port": 80}
         order = "virtual-servers/virtual-server/real-server/order/kind"
-        assert "unknown number" in fleet("drain.yml", **where, wait_minutes=0, status=2)
+        assert "0 of 1 real servers" in fleet("drain.yml", **where, wait_minutes=0, status=2)
         assert session.get(order) == ["drain"]
         fleet("drain.yml", **where, weight=4)
         assert "<weight>4</weight>" in session.data("running") and session.get(order) == []
@@ -90,7 +90,7 @@ def test_a_host_with_a_checked_sorry_server_is_drained_and_resumed(fleet):
                             "</sorry-server>"))
         output = fleet([play_of([{"noria.noria.order": {**host, "order": "drain", "timeout": 1}}])],
                        status=2)
-        assert "unknown number" in output and session.get(order) == ["drain"]
+        assert "0 of 1 real servers have drained" in output and session.get(order) == ["drain"]
         fleet([play_of([{"noria.noria.order": {**host, "order": "resume", "wait_for_health": True}}])])
         assert session.get(order) == []
 

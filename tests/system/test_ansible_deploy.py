@@ -11,6 +11,7 @@ import cli
 from health import Listener
 from kit.ansible_fleet import SERVER, fixture_fleet  # noqa: F401 (a fixture)
 from kit.ansible_modules import WEB, ManagedAgent, fixture_node  # noqa: F401 (a fixture)
+from kit.ansible_orders import give, held, settle
 from kit.ansible_traffic import (ADDRESSES, client, fixture_pair,  # noqa: F401 (fixtures)
                                  fixture_play)
 from kit.hosts import socket_in
@@ -18,8 +19,7 @@ from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 from netconf import wait_for
 from playbooks import calm_settings, fleet_player, host, play_of
 
-from plugins.modules import order as module
-from plugins.plugin_utils import configuration, orders
+from plugins.plugin_utils import configuration
 from plugins.plugin_utils.change import MOST_WARNINGS, Terms
 from plugins.plugin_utils.session import Failure
 
@@ -38,29 +38,6 @@ TAGGED = """virtual-server:
 BLUE = {"10.0.0.1:80", "10.0.0.2:80", "10.0.0.9:80", "10.0.0.1:25"}
 
 
-def give(node, order, check=False, **options):
-    defaults = {name: option.get("default") for name, option
-                in yaml.safe_load(module.DOCUMENTATION)["options"].items()}
-    with node.session() as session:
-        return orders.give(session, {**defaults, "order": order, "wait": False, **options}, check)
-
-
-def held(node, leaf="kind"):
-    """A leaf of each order that holds."""
-    with node.session() as session:
-        data = session.get(orders.noria("virtual-server", "virtual-servers"))
-    return {f"{each.findtext('address')}:{each.findtext('port')}": each.findtext(f"order/{leaf}")
-            for each in data.iterfind(".//order/..")}
-
-
-def settle(node, order, **options):
-    """Check mode foresees a change and makes none. A second run changes nothing."""
-    before = held(node)
-    assert give(node, order, True, **options)["changed"] and held(node) == before
-    assert give(node, order, **options)["changed"]
-    assert not any(give(node, order, check, **options)["changed"] for check in (True, False))
-
-
 def rolling(folder, command, director, **variables):
     """The play of the role, whose one task runs a command."""
     (folder / "tasks.yml").write_text(json.dumps([{"raw": command}]))
@@ -77,10 +54,24 @@ def test_an_order_for_a_tag_is_given_once(node):
     assert held(node) == dict.fromkeys(BLUE, "drain")
     settle(node, "resume", tag="blue")
     assert not held(node)
-    with pytest.raises(Failure, match="no real server with the tag red"):
-        give(node, "drain", tag="red")
     with pytest.raises(Failure, match="needs a virtual_server"):
         give(node, "force-down", tag="blue")
+
+
+def test_a_tag_is_drained_before_a_server_has_it_but_not_with_a_wait(node):
+    node.apply(TAGGED)
+    for order, options in (("drain", {"wait": True}), ("override-weight", {"weight": 1}),
+                           ("resume", {})):
+        for check in (True, False):
+            with pytest.raises(Failure, match="no real server with the tag red"):
+                give(node, order, check, tag="red", **options)
+    assert "red" in settle(node, "drain", tag="red")["warnings"][0]
+    node.apply("virtual-server: {mail: {real-server: {10.0.0.5 25: {tag: red}}}}")
+    assert held(node) == {"10.0.0.5:25": "drain"} and not give(node, "drain", tag="red")["changed"]
+    node.apply("virtual-server: {mail: {real-server: ['10.0.0.5:25']}}", "deleted")
+    assert give(node, "resume", tag="red")["changed"]
+    node.apply("virtual-server: {mail: {real-server: {10.0.0.5 25: {tag: red}}}}")
+    assert not held(node)
 
 
 def test_an_order_for_a_tag_leaves_the_orders_of_others(node):
@@ -91,10 +82,70 @@ def test_an_order_for_a_tag_leaves_the_orders_of_others(node):
     settle(node, "drain", tag="blue", reason="ours")
     settle(node, "resume", tag="blue", reason="ours")
     assert held(node, "reason") == theirs
-    assert "warnings" in give(node, "override-weight", tag="blue", weight=7)
-    assert not give(node, "override-weight", tag="blue", weight=7)["changed"]
-    settle(node, "resume", tag="blue")
-    assert held(node, "reason") == {"10.0.0.2:80": "disk"}
+    assert "warnings" in settle(node, "override-weight", tag="blue", weight=7)
+    assert not give(node, "resume", tag="blue", reason="ours")["changed"]
+    for result in (give(node, "resume", True, tag="blue"), settle(node, "resume", tag="blue"),
+                   give(node, "resume", tag="blue")):
+        assert sorted(("disk" in each, "spam" in each) for each in result["warnings"]) == [
+            (False, True), (True, False)]
+    assert held(node, "reason") == theirs
+
+
+def test_each_target_has_its_own_order_whatever_else_keeps_the_server_out(node):
+    node.apply(TAGGED)
+    one = {"virtual_server": "web", "address": "10.0.0.1"}
+    targets = [{"tag": "one"}, one, {"address": "10.0.0.1"}, {"tag": "blue"}]
+    for target in targets:
+        assert not give(node, "resume", **target)["changed"]
+        settle(node, "drain", **target)
+    settle(node, "override-weight", weight=3, **one)
+    settle(node, "force-up", **one)
+    give(node, "resume", tag="one")
+    give(node, "drain", tag="one")
+    settle(node, "force-up", **one)
+    assert held(node)["10.0.0.1:80"] == "force-up", "it overrules the later drain again"
+    settle(node, "drain", virtual_server="web", force=True)
+    for target in targets:
+        assert held(node)["10.0.0.1:80"] == "drain"
+        settle(node, "resume", **target)
+    settle(node, "resume", virtual_server="web")
+    assert not held(node)
+
+
+@pytest.mark.parametrize("target", [{"tag": "one"}, {"address": "10.0.0.2"}], ids=["tag", "host"])
+def test_a_drain_with_another_reason_stays_a_colleagues(node, target):
+    node.apply(TAGGED)
+    ours = {"reason": "ours", "only_own": True, **target}
+    settle(node, "drain", **ours)
+    node.noria("drain", *(("--tag", "one") if "tag" in target else ("--host", "10.0.0.2")),
+               "--reason", "theirs", "--timeout", "1h")
+    deadline = held(node, "until")
+    assert not give(node, "drain", cut=True, **ours)["changed"]
+    resumed = give(node, "resume", wait_for_health=True, **ours)
+    assert not resumed["changed"] and "theirs" in resumed["warnings"][0]
+    assert held(node, "until") == deadline
+    settle(node, "drain", cut=True, **target)
+    assert held(node, "until") != deadline and list(held(node, "reason").values()) == ["theirs"]
+
+
+def test_a_resume_leaves_the_drain_of_a_members_maintenance(group_factory, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", cli.CACHE.name)
+    alpha, bravo = group_factory(2)
+    node, there = ManagedAgent(alpha), {"address": bravo.address}
+    node.apply(f"""virtual-server: [{{name: web, address: "192.0.2.80:80",
+        real-server: ["{bravo.address}:80", "10.0.0.2:80"]}}]""")
+    with bravo.session() as session:
+        session.rpc('<begin-maintenance xmlns="urn:noria:yang:noria-device-group">'
+                    "<force>true</force></begin-maintenance>")
+    wait_for(lambda: held(node), "the drain")
+    for check in (True, False):
+        resumed = give(node, "resume", check, **there)
+        assert not resumed["changed"] and "maintenance of bravo" in resumed["warnings"][0]
+    assert give(node, "drain", True, **there)["changed"], "a take-back would end that drain"
+    bravo.stop()
+    alpha.wait_for_present()
+    settle(node, "resume", **there)
+    assert not held(node)
 
 
 def test_a_tag_is_resumed_when_its_servers_pass_anew(node):
@@ -109,9 +160,9 @@ def test_a_tag_is_resumed_when_its_servers_pass_anew(node):
     give(node, "drain", tag="a", reason="ours")
     theirs.close()
     ours.close()
-    with pytest.raises(Failure, match="has not passed"):
+    with pytest.raises(Failure, match="has not passed") as refused:
         give(node, "resume", tag="a", reason="ours", wait_for_health=True, timeout=1)
-    assert len(held(node)) == 2
+    assert refused.value.app_tag == "not-healthy" and len(held(node)) == 2
     ours.open()
     give(node, "resume", tag="a", reason="ours", wait_for_health=True, timeout=50)
     assert list(held(node).values()) == ["force-down"]
@@ -184,6 +235,9 @@ def test_a_refused_deployment_leaves_no_address_drained(fleet):
                           rolling_address=["10.0.0.1", "127.0.0.1", "2001:db8::1"]), status=2)
     assert "quorum" in output.partition("[WARNING]")[2], output
     assert list(held(node)) == ["10.0.0.1:25"], "only the drain of an earlier run stays"
+    assert "no real server with the tag red" in play(
+        rolling(fleet.folder, f"touch {fleet.folder}/ran", "lb1", rolling_tag="red"), status=2)
+    assert give(node, "drain", True, tag="red")["changed"], "a mistyped tag is not left drained"
     assert not (fleet.folder / "ran").exists()
 
 
@@ -220,6 +274,41 @@ def test_a_deployment_cuts_a_connection_that_outlasts_the_drain(play, tmp_path):
         finally:
             holder.kill()
     assert address not in (tmp_path / "table").read_text()
+
+
+@pytest.mark.kernel
+@pytest.mark.parametrize("names", [{"rolling_tag": "canary"}, {}], ids=["tag", "address"])
+def test_a_deployment_keeps_a_canarys_weight_and_a_colleagues_force_down(play, ipvs, tmp_path,
+                                                                         names):
+    """Nothing listens on port 81, so a wait for that server would fail."""
+    node, web1 = ManagedAgent(play.daemon), ADDRESSES["web1"]
+    node.apply(f"""virtual-server: {{web: {{real-server: {{{web1} 80: {{tag: canary}},
+        {web1} 81: {{tag: canary}}}}}}}}""")
+    node.apply("virtual-server: {web: {real-server: {198.51.100.12 80: {tag: [canary]}}}}",
+               "deleted")
+    node.noria("override-weight", "--tag", "canary", "19")
+    give(node, "force-down", virtual_server="web", address=f"{web1}:81", reason="theirs")
+    table, reasons = sorted(ipvs("-Sn").splitlines()), held(node, "reason")
+    assert f"-a -t 192.0.2.80:80 -r {web1}:80 -m -w 19" in table
+    play(rolling(tmp_path, f"ipvsadm -Sn >{tmp_path}/table", "lb1", **names))
+    assert web1 not in (tmp_path / "table").read_text()
+    assert sorted(ipvs("-Sn").splitlines()) == table and held(node, "reason") == reasons
+
+
+@pytest.mark.kernel
+def test_a_deployment_neither_cuts_nor_ends_a_colleagues_drain_of_the_host(play, ipvs, tmp_path):
+    node = ManagedAgent(play.daemon)
+    with client(100000) as holder:
+        address = ADDRESSES[holder.stdout.readline().strip()]
+        try:
+            give(node, "drain", address=address, reason="theirs")
+            theirs = [held(node, leaf) for leaf in ("owner", "reason", "since", "until")]
+            play(rolling(tmp_path, f"touch {tmp_path}/ran", "lb1", rolling_address=address,
+                         rolling_drain_timeout=1, rolling_cut=True))
+            assert (tmp_path / "ran").exists() and f"-r {address}:80 -m -w 0" in ipvs("-Sn")
+        finally:
+            holder.kill()
+    assert [held(node, leaf) for leaf in ("owner", "reason", "since", "until")] == theirs
 
 
 @pytest.mark.kernel

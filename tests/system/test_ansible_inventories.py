@@ -210,6 +210,11 @@ def test_rolling_runs_again_after_a_failed_deployment(daemon_factory, tmp_path, 
         with daemon.session() as session:
             return session.get("host-orders/host/address")
 
+    def order(kind):
+        """Without a kernel, only a server that is forced down has drained."""
+        return {"noria.noria.order": {"order": kind, "virtual_server": "web",
+                                      "address": "127.0.0.2"}, "delegate_to": "lb1"}
+
     monkeypatch.setenv("XDG_CACHE_HOME", cli.CACHE.name)
     daemon = daemon_factory(start=False, null="all")
     daemon.config.write_text(daemon.default_configuration(make_user(tmp_path)) + PERMIT_ADMIN)
@@ -219,17 +224,16 @@ def test_rolling_runs_again_after_a_failed_deployment(daemon_factory, tmp_path, 
                 "noria_port": daemon.ssh_port}}}, ANSIBLE_CONFIG=calm_settings(tmp_path))
     plays = [play_of([], "web", roles=["noria.noria.rolling"], serial=1, connection="local", vars={
         "rolling_directors": ["lb1"], "rolling_tasks": "tasks.yml", "rolling_hold": 0,
-        "rolling_drain_timeout": 1, "rolling_cut": True, "rolling_timeout": 20})]
-    (tmp_path / "tasks.yml").write_text(json.dumps([{"raw": f"touch {tmp_path}/ran"}]))
+        "rolling_drain_timeout": 1, "rolling_cut": True, "rolling_timeout": 20},
+        pre_tasks=[order("force-down")])]
+    (tmp_path / "tasks.yml").write_text(json.dumps([{"raw": f"touch {tmp_path}/ran"},
+                                                    order("resume")]))
     with socket.create_server(("127.0.0.1", 0), backlog=4096) as first:
         port = first.getsockname()[1]
         ManagedAgent(daemon).apply(f"""virtual-server: [{{name: web, address: "192.0.2.80:80",
             floating-address: true, real-server: {[f"127.0.0.{each}:{port}" for each in (1, 2, 3)]},
             health: {{delay-loop: 300ms, retry: 0, check: [{{name: port, tcp: }}]}}}}]""")
         wait_for(lambda: "127.0.0.3" in cli.noria(daemon, "alarms").out, "the fault")
-        # Without a kernel, only a server that is forced down has drained.
-        ManagedAgent(daemon).apply(f"virtual-server: {{web: {{real-server: {{127.0.0.2 {port}: "
-                                   "{maintenance: {order: force-down}}}}}")
         output = play(plays, rolling_timeout=1, status=2)
         assert (tmp_path / "ran").exists() and drained() == ["127.0.0.2"], output
         with serve(2):

@@ -15,9 +15,9 @@ from kit.ansible_fleet import SERVER
 from kit.ansible_modules import WEB, ManagedAgent, fixture_node  # noqa: F401 (a fixture)
 from kit.networks import fixture_group_factory  # noqa: F401 (a fixture)
 
-from plugins.plugin_utils import configuration, group, orders, schema, settings, ssh, tree, values
+from plugins.plugin_utils import configuration, group, schema, settings, ssh, tree, values
 from plugins.plugin_utils.change import Terms
-from plugins.plugin_utils.session import BASE, Failure, Refusal, Session, Unreachable, parse
+from plugins.plugin_utils.session import BASE, Failure, Refusal, Session, parse
 
 WORDS = ["", "::", "::/0", "::1", "yes", "no", "010", "0300", "1e3", "null", "true", "false", "7",
          "100", "a,b", "a b", " a ", "it's", '"q"', "a'b\"c", "a/b=c%2F", "<&>]]>", "[x]",
@@ -230,40 +230,3 @@ def test_a_confirmed_commit_accepts_an_older_fault(node):
         with pytest.raises(Failure, match="was taken back"):
             node.apply(checked % 2, confirm=240, watch=100)
         assert node.running() == kept and "<idle-timeout>900<" in kept
-
-
-class Draining:
-    """Stands in for the session with a member, whose one real server has this order."""
-
-    def __init__(self, name, order):
-        self.name, self.order, self.looks = name, order, 0
-
-    def get(self, subtree):
-        if self.order is None:
-            raise Unreachable(self.name)
-        self.looks += "<order" in subtree
-        return parse(f"""<data><device-group><status><member><name>{self.name}</name>
-            <local>true</local></member></status></device-group><virtual-server><real-server>
-            <order><kind>drain</kind>{self.order}</order></real-server></virtual-server></data>""")
-
-
-def test_a_drain_asks_only_the_members_that_the_agent_does_not_answer_for():
-    def wait(*members, placed=()):
-        orders.wait_until_drained(list(members), orders.Target(None, "10.0.0.1", None), 0, placed)
-        return [member.looks for member in members]
-
-    done, left = "<drained>true</drained>", "<connections-left>3</connections-left>"
-    busy, deaf = "<draining-member>a</draining-member>", "<unheard-member>b</unheard-member>"
-    assert wait(Draining("a", done), Draining("b", left)) == [1, 0]
-    assert wait(Draining("a", done), Draining("b", done), placed={"b"}) == [1, 1]
-    assert wait(Draining("a", deaf), Draining("b", done), Draining("c", left)) == [1, 1, 0]
-    assert wait(Draining("a", done + deaf), Draining("b", None)) == [1, 0]
-    with pytest.raises(Failure, match="^b cannot"):
-        wait(Draining("a", done), Draining("b", None), placed={"b"})
-    for members, message in (
-            ([Draining("a", done + deaf), Draining("b", left)], "has 3 conn"),
-            ([Draining("a", busy + left + deaf), Draining("b", left)], "has 6 conn"),
-            ([Draining("a", deaf)], "^b cannot"),
-            ([Draining("a", deaf), Draining("b", None)], "^b ")):
-        with pytest.raises(Failure, match=message):
-            wait(*members)

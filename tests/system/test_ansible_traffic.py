@@ -26,7 +26,7 @@ def test_drain_yml_waits_for_the_connections(play, ipvs):
         address = ADDRESSES[holder.stdout.readline().strip()]
         where = {"service": "web", "address": address, "real_port": 80}
         table = sorted(ipvs("-Sn").splitlines())
-        assert "still has 1 connections" in play("drain.yml", **where, wait_minutes=0.05, status=2)
+        assert ", 1 connections left" in play("drain.yml", **where, wait_minutes=0.05, status=2)
         assert f"-r {address}:80 -m -w 0" in ipvs("-Sn")
         assert "LOST" not in holder.communicate()[0]
     assert "changed=0" in play("drain.yml", **where)

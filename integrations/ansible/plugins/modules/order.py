@@ -9,6 +9,10 @@ description:
   - Gives an order on a real server, on all of a virtual server, on a host in all virtual
     servers, or on all servers with a tag. The configuration stays, so C(resume) brings back the
     former weight.
+  - Each of these targets has its own orders, and a server is out while any order keeps it out.
+    The task reports a change if its target lacked the order, whatever other orders hold.
+  - C(resume) ends only the orders of its target, and warns of those that still hold.
+  - The node needs Noria 0.9.0 or later.
   - In a device group the order holds on all members, and the task waits for all that are present.
 options:
   order:
@@ -28,8 +32,8 @@ options:
   tag:
     description:
       - In place of I(virtual_server) and I(address), all real and sorry servers with this tag.
-      - C(drain) leaves alone a server that has drained, or is forced down without a duration.
-        C(resume) and C(override-weight) leave alone a host's drain and a configured maintenance.
+      - The order lasts until the tag's C(resume), and covers servers that get the tag later.
+      - With I(wait=false), C(drain) takes a tag that no server has yet. With a wait, it fails.
     type: str
     version_added: 1.4.0
   reason:
@@ -37,6 +41,15 @@ options:
       - Why, for others to read. Without it, the reason is C(by Ansible).
       - C(resume) with I(tag) and a reason ends only the orders with exactly that reason.
     type: str
+  only_own:
+    description:
+      - For C(drain) and C(resume) of a host or a tag. Leave the target's orders alone if their
+        reason is not I(reason).
+      - C(resume) does not end such an order. I(cut) does not shorten it, but lets the task succeed
+        with a warning after I(timeout).
+    type: bool
+    default: false
+    version_added: 1.5.0
   wait:
     description: Whether C(drain) waits until no connection is left.
     type: bool
@@ -51,7 +64,10 @@ options:
     type: int
     default: 300
   cut:
-    description: Have the node cut off the connections that C(drain) has left after I(timeout).
+    description:
+      - Have the node cut off the connections that C(drain) has left after I(timeout).
+      - If the host or the tag drains already, that drain keeps its reason.
+      - A server's own drain counts before that of its host or tag, and keeps its own time limit.
     type: bool
     default: false
   force:
@@ -68,7 +84,8 @@ options:
     default: false
   wait_for_health:
     description:
-      - Before C(resume), wait until the servers have passed their health checks anew.
+      - Before C(resume), wait until the servers have passed their health checks anew. A server
+        that another order keeps out is not waited for.
       - With C(selects-role), a server in another role need not pass while the quorum is met.
     type: bool
     default: false
@@ -100,6 +117,12 @@ EXAMPLES = r"""
     tag: canary
     weight: 1
 
+- name: Keep the next release out of service, before any server has its tag
+  noria.noria.order:
+    order: drain
+    tag: green
+    wait: false
+
 - name: Give one real server few clients for an hour
   noria.noria.order:
     order: override-weight
@@ -112,7 +135,7 @@ EXAMPLES = r"""
 RETURN = r"""
 real_servers:
   description:
-    - The real servers on each member, with the orders that hold now.
+    - The real servers on each member, each with the order that is now in force.
     - For a host, its checked sorry servers are listed too, with the status C(sorry). For a tag,
       all tagged sorry servers are.
   returned: success

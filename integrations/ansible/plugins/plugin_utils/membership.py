@@ -21,13 +21,13 @@ def password_of(token: str) -> str:
     return base64.b32decode(text.upper() + "=" * (-len(text) % 8))[SECRET].hex()
 
 
-def read_version(session: Session) -> str:
-    """Raises Failure if the agent is too old for a group."""
+def read_version(session: Session, needed: str = OLDEST_VERSION) -> str:
+    """Raises Failure if the agent is older than needed: by default, too old for a group."""
     version = session.get(noria("agent", "agent", "<version/>")).findtext("agent/version", "")
     found, oldest = ([int(part) for part in re.findall(r"\d+", each)]
-                     for each in (version, OLDEST_VERSION))
+                     for each in (version, needed))
     if found and found < oldest:
-        raise Failure(f"{session.name} runs Noria {version}: upgrade it to {OLDEST_VERSION} first.")
+        raise Failure(f"{session.name} runs Noria {version}: upgrade it to {needed} first.")
     return version
 
 

@@ -1,26 +1,30 @@
-"""Orders on real servers, and the waits around them."""
+"""Orders on real servers. The agent says which orders hold, and does the waiting."""
 
 from __future__ import annotations
 
-import time
-from collections.abc import Container, Iterable
+import re
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any
 from xml.etree.ElementTree import Element
 
 from . import group, membership, schema, settings
-from .session import Failure, Session, Unreachable, action, leaves, noria, ticks
+from .session import Failure, Refusal, Session, Unreachable, action, leaves, noria
 from .tree import Tree
 from .values import read
 from .yang import descend
 
-ORDER = noria("operations", "order")
-UNCONFIRMED = noria("health", "health", "<status><unconfirmed-for/></status>")
+FIRST_VERSION = "0.9.0"  # that has the input 'wait' and the list 'covering-order'
+STATE = "<oper-status/>" + noria("operations", "order") + noria("operations", "covering-order")
 RESULT = noria("health", "health", "<status><state/></status>")
-MAINTENANCE = "noria group maintenance "  # begins the reason of a maintenance's drain
+MAINTENANCE = "noria group maintenance "  # with the member's name, the reason of its drain
 REASON = "by Ansible"
+CUT_SECONDS = 10  # for the members to cut the connections, and to report it
+REPLY_SECONDS = 30  # for the reply after a wait
+MOST_WARNINGS = 20
 
+Options = dict[str, Any]
 Reals = dict[tuple[str, ...], Element]  # by member, virtual server, address and port
 
 
@@ -38,6 +42,11 @@ class Target:
             return f"the tag {self.tag}"
         return " ".join(filter(None, (self.address, self.port and f"port {self.port}",
                                       self.server and f"in {self.server}")))
+
+    @property
+    def source(self) -> str:
+        """What the agent calls the source of this target's orders."""
+        return "tag" if self.tag else "server" if self.server else "host"
 
     def around(self, content: str, real: bool = True) -> str:
         if real:
@@ -83,126 +92,162 @@ def read_target(session: Session, server: str | None, address: str | None,
     return Target(server, given.text("address"), port)
 
 
-def named(reals: Iterable[Element], leaf_list: str) -> set[str]:
-    """The members that the orders of some real servers name."""
-    return {each.text or "" for real in reals for each in real.iterfind(f"order/{leaf_list}")}
+@dataclass
+class Standing:
+    """A target's servers, and the orders that the agent lists for hosts and tags."""
 
+    target: Target
+    reals: Reals
+    listed: Element
 
-def connections_left(reals: Reals) -> str:
-    """Their number in words. Of the answers that are for the whole group, only one counts."""
-    counts: dict[tuple[str, ...], int] = {}
-    for key, real in reals.items():
-        which = key[1:] if named([real], "draining-member") else key
-        for count in real.iterfind("order/connections-left"):
-            counts[which] = max(counts.get(which, 0), int(count.text or 0))
-    return f"{sum(counts.values()) if counts else 'an unknown number of'} connections"
-
-
-def wait_until_drained(members: list[Session], target: Target, seconds: int,
-                       placed: Container[str] = ()) -> set[str]:
-    """Ask the first member, and those that it does not answer for. Returns who has gone away.
-
-    The members in `placed` have real servers that the first member lacks.
-    """
-    first, gone = members[0], set()
-    own_name = group.status(first).findtext("member[local='true']/name", "")
-    for _ in ticks(seconds):
-        reals = target.look([first], ORDER)
+    @classmethod
+    def read(cls, members: list[Session], target: Target) -> Standing:
+        """A member that has gone away is left out."""
+        content = STATE if target.address else f"<address/>{STATE}"  # a server may have no state
+        reals = target.look(members[:1], content)
         for member in members[1:]:
-            if member.name in placed or member.name in named(reals.values(), "unheard-member"):
-                gone.add(member.name)
-                with suppress(Unreachable):
-                    reals.update(target.look([member], ORDER))
-                    gone.remove(member.name)
-        if not reals or any(real.findtext("order/kind") not in ("drain", "force-down")
-                            for real in reals.values()):
-            raise Failure(f"The drain of {target} has ended: another order has taken its place, "
-                          "or the real server is gone.")
-        waiting = [real for real in reals.values() if real.findtext("order/kind") == "drain"
-                   and real.findtext("order/drained") != "true"]
-        busy = any(named([real], "draining-member") or not named([real], "unheard-member")
-                   for real in waiting)
-        unheard = named(waiting, "unheard-member") - {own_name} - (
-            {member.name for member in members[1:]} - gone)
-        unheard |= {name for name in gone if name in placed}
-        if not busy and not unheard:
-            return gone
-    what = (f"{target} still has {connections_left(reals)}" if busy else
-            f"{', '.join(sorted(unheard))} cannot be heard, and may still send clients to {target}")
-    raise Failure(f"{what} after {seconds} s. The drain goes on until 'resume'.")
+            with suppress(Unreachable):
+                reals.update(target.look([member], content))
+        host = f"<host>{leaves({'address': target.address})}</host>"
+        return cls(target, reals, members[0].get(
+            noria("operations", "tag-orders")
+            + ("" if target.tag else noria("operations", "host-orders", host))))
+
+    def servers(self) -> list[Element]:
+        """Each server once, as the first member that has it shows it."""
+        return list({key[1:]: real for key, real in reversed(self.reals.items())}.values())[::-1]
+
+    def of_tag(self, name: str | None) -> list[Element]:
+        return [order for tag in self.listed.iterfind("tag-orders/tag")
+                if tag.findtext("name") == name for order in tag.iterfind("order")]
+
+    def of_host(self, address: str | None) -> list[Element]:
+        return [host for host in self.listed.iterfind("host-orders/host")
+                if host.findtext("address") == address]
+
+    def is_own(self, order: Element) -> bool:
+        """Whether an order that covers a server was given for the target."""
+        return (order.findtext("source") == self.target.source
+                and order.findtext("tag") == self.target.tag)
+
+    def is_copy(self, real: Element, order: Element) -> bool:
+        """Whether Noria 0.8.0 has stored the order of a tag or a host on the server itself."""
+        source = order.findtext("source")
+        if source == "tag":
+            return words(order) not in map(words, self.of_tag(order.findtext("tag")))
+        return source == "host" and not self.of_host(real.findtext("address"))
+
+    def on(self, real: Element) -> list[Element]:
+        """The target's orders that cover a server."""
+        return list(filter(self.is_own, real.iterfind("covering-order")))
+
+    def own(self) -> list[Element]:
+        """The target's orders, the teams' last. Of a tag, only those that cover later servers."""
+        found = (self.of_tag(self.target.tag) if self.target.tag
+                 else [order for real in self.servers() for order in self.on(real)])
+        return sorted(found, key=is_teams)
+
+    def resumable(self) -> list[Element]:
+        """The orders that a resume of the target can end."""
+        found = [order for real in self.servers() for order in real.iterfind("covering-order")
+                 if self.is_own(order) or self.target.server and self.is_copy(real, order)]
+        if self.target.server:
+            return found
+        return found + self.of_tag(self.target.tag) + self.of_host(self.target.address)
+
+    def reason(self, source: str) -> str | None:
+        """The reason of the drain of a target that is a host or a tag."""
+        if source != self.target.source:
+            return None
+        drains = (order for order in (*self.own(), *self.resumable())
+                  if order.findtext("kind", "drain") == "drain")
+        return next((order.findtext("reason", "") for order in drains), None)
 
 
-def wait_until_healthy(members: list[Session], target: Target, reals: Reals, seconds: int) -> None:
-    """A result from before the call does not count: the server may have been stopped since."""
-    for member in members:
-        membership.read_version(member)  # a leaf that an agent lacks would count as a pass
-    began = time.monotonic()
-    for _ in ticks(seconds):
-        waited = (time.monotonic() - began) * 1000
-        waiting = [key for key, real in target.look(members, UNCONFIRMED).items() if key in reals
-                   and int(real.findtext("health/status/unconfirmed-for", "-1")) >= int(waited)]
-        if not waiting:
-            return
-    raise Failure(f"{target} has not passed its health checks within {seconds} s, in "
-                  f"{waiting[0][1]} on {waiting[0][0]}. Its order stays.")
+def words(order: Element) -> tuple[str, ...]:
+    return tuple(order.findtext(leaf, "") for leaf in ("kind", "owner", "reason"))
 
 
-def ends_with_maintenance(order: Element | None) -> bool:
-    """Whether a member's take-back would end a drain. It then cannot stand for the task's own."""
-    return order is not None and order.findtext("reason", "").startswith(MAINTENANCE)
+def is_teams(order: Element) -> bool:
+    return order.findtext("team") == "true"
 
 
-def is_kept_out(real: Element, reason: str) -> bool:
-    """Whether an operator has taken a server out for another reason."""
-    return (real.findtext("order/kind") in ("drain", "force-down")
-            and real.findtext("order/configured") != "true"
-            and real.findtext("order/reason", "") != reason)
+def is_draining(real: Element) -> bool:
+    return real.findtext("order/kind") == "drain" and real.findtext("order/drained") != "true"
 
 
-def is_needed(real: Element, options: dict[str, Any]) -> bool:
-    kind, held = options["order"], real.findtext("order/kind", "none")
-    if kind == "resume":
-        return held not in ("none", "leave") and real.findtext("order/configured") != "true"
-    if kind == "override-weight" and real.findtext("order/weight") != str(options["weight"]):
-        return True
-    return bool(held != kind or options["duration"] or ends_with_maintenance(real.find("order"))
-                or options["cut"] and real.findtext("order/drained") != "true")
+def reason_of(options: Options) -> str:
+    return REASON if options["reason"] is None else str(options["reason"])
 
 
-def changed_by_tag(session: Session, reals: Reals, options: dict[str, Any]) -> Reals:
-    """The tagged servers whose orders are to change. A host's drain is not a server's own."""
-    hosts = {(host.findtext("address"), host.findtext("since"), host.findtext("reason"))
-             for host in session.get(noria("operations", "host-orders")).iter("host")}
+def is_foreign(order: Element, options: Options) -> bool:
+    """Whether the option 'only_own' tells the task to leave an order alone."""
+    return bool(options.get("only_own")) and order.findtext("reason", "") != reason_of(options)
 
-    def changes(real: Element) -> bool:
-        held, reason = real.findtext("order/kind"), real.findtext("order/reason")
-        of_host = (real.findtext("address"), real.findtext("order/since"), reason) in hosts
-        if options["order"] == "drain":
-            stays_down = held == "force-down" and real.find("order/until") is None
-            return of_host or not stays_down and is_needed(real, options)
-        if options["order"] == "resume" and options["reason"] not in (None, reason or ""):
+
+def reason_to_end(target: Target, options: Options) -> str | None:
+    """The reason of the orders that a resume is to end. None means all."""
+    if options.get("only_own") or target.tag and options["reason"] is not None:
+        return reason_of(options)
+    return None
+
+
+def cuts_within(drain: Element, seconds: int) -> bool:
+    # Python before 3.11 reads neither a 'Z' nor any fraction of a second.
+    times = [datetime.fromisoformat(re.sub(r"\.\d+", "", text).replace("Z", "+00:00"))
+             for text in map(drain.findtext, ("since", "until")) if text]
+    return len(times) == 2 and (times[1] - times[0]).total_seconds() <= max(seconds, 1)
+
+
+def needs_order(standing: Standing, options: Options) -> bool:
+    """Whether the target lacks the order. The orders of other targets do not stand for it."""
+    kind, servers = options["order"], standing.servers()
+    must_cut = options["cut"] and any(map(is_draining, servers))
+
+    def fits(order: Element) -> bool:
+        if order.findtext("kind") != kind:
             return False
-        in_maintenance = real.findtext("order/configured") == "true" and held != "force-up"
-        return not of_host and not in_maintenance and is_needed(real, options)
-    return {key: real for key, real in reals.items() if changes(real)}
+        if kind == "drain" and must_cut and not is_foreign(order, options):
+            return cuts_within(order, options["timeout"])
+        return kind != "override-weight" or order.findtext("weight") == str(options["weight"])
+
+    def is_overruled(real: Element) -> bool:
+        return (kind == "force-up" and real.findtext("order/kind") in ("drain", "force-down")
+                and real.find("covering-order[source='removal']") is None)
+
+    held = list(filter(fits, standing.own()))
+    if not held or options["duration"]:
+        return True
+    if not standing.target.server and not is_teams(held[0]):
+        return False
+    return any(is_overruled(real) or not any(map(fits, standing.on(real))) for real in servers)
 
 
-def request(target: Target, options: dict[str, Any]) -> str:
-    kind, given = options["order"], {}
-    if kind == "drain":
-        given = {"wait-for": options["wait_for"],
-                 "timeout": max(options["timeout"], 1) if options["cut"] else 0}
-    elif kind != "resume":
-        given = {"weight": options["weight"] if kind == "override-weight" else None,
-                 "duration": options["duration"]}
-    if kind in ("drain", "force-down") and options["keep_serving"]:
-        given["keep-serving"] = "true"
-    if kind == "drain" and options["force"]:
-        given["force"] = "true"
-    if kind != "resume":
-        given["reason"] = REASON if options["reason"] is None else options["reason"]
-    elif target.tag:
-        given["reason"] = options["reason"]
+def member_in_maintenance(order: Element) -> str | None:
+    """The member whose maintenance has given a drain."""
+    reason = order.findtext("reason", "")
+    return reason.removeprefix(MAINTENANCE) if reason.startswith(MAINTENANCE) else None
+
+
+def orders_to_end(session: Session, standing: Standing, options: Options) -> list[Element]:
+    target = standing.target
+    found = [order for order in standing.resumable()
+             if reason_to_end(target, options) in (None, order.findtext("reason", ""))]
+    if target.source == "host":  # the drain of a maintenance stays while its member is present
+        members = group.status(session).iterfind("member[duty='maintenance']")
+        lasting = {member.findtext("name") for member in members
+                   if member.findtext("state") != "away"}
+        found = [order for order in found if member_in_maintenance(order) not in lasting]
+    return found
+
+
+def has_unlisted_order(standing: Standing) -> bool:
+    """Whether only a resume can tell: a server is placed only on members that run 0.8.0."""
+    return any(real.find("order") is not None and real.find("covering-order") is None
+               for real in standing.servers())
+
+
+def request(target: Target, kind: str, given: Options) -> str:
     content = leaves(given)
     if target.tag:
         return noria("operations", f"{kind}-tag", leaves({"tag": target.tag}) + content)
@@ -211,11 +256,71 @@ def request(target: Target, options: dict[str, Any]) -> str:
     return action(target.around(noria("operations", kind, content), real=bool(target.address)))
 
 
-def host_order(session: Session, target: Target) -> Element | None:
-    if target.server or target.tag:
-        return None
-    return session.get(noria("operations", "host-orders",
-                             f"<host>{leaves({'address': target.address})}</host>")).find("*/host")
+def inputs(standing: Standing, options: Options) -> Options:
+    kind, target = options["order"], standing.target
+    if kind == "resume":
+        return {"reason": reason_to_end(target, options),
+                "wait": max(options["timeout"], 1) if options["wait_for_health"] else None}
+    given: Options = {"reason": reason_of(options), "keep-serving": (
+        kind in ("drain", "force-down") and options["keep_serving"] or None)}
+    if kind != "drain":
+        return {**given, "weight": options["weight"], "duration": options["duration"]}
+    if not target.server and not needs_order(standing, {**options, "cut": False}):
+        given["reason"] = standing.reason(target.source)  # to cut a drain does not make it ours
+    return {**given, "wait-for": options["wait_for"], "force": options["force"] or None,
+            "timeout": max(options["timeout"], 1) if options["cut"] else 0}
+
+
+def ask(session: Session, target: Target, kind: str, given: Options) -> Element:
+    with session.waiting(given["wait"] + REPLY_SECONDS if given.get("wait") else 0):
+        return session.call(request(target, kind, given))
+
+
+def texts(reply: Element, *names: str) -> list[str]:
+    return [each.text or "" for name in names for each in reply.iterfind(name)]
+
+
+def wait_until_drained(members: list[Session], target: Target, options: Options) -> list[str]:
+    """Returns warnings."""
+    seconds = max(options["timeout"], 1) + (CUT_SECONDS if options["cut"] else 0)
+    try:
+        reply = ask(members[0], target, "drain", {"wait": seconds, "only-wait": True})
+    except Refusal as refusal:
+        if refusal.app_tag != "still-draining":
+            raise
+        drains = [order for real in Standing.read(members, target).servers() if is_draining(real)
+                  for order in real.iterfind("order")]
+        if options["cut"] and drains and all(is_foreign(order, options) for order in drains):
+            return [f"The connections of {target} were not cut: the drain has another reason."]
+        raise Failure(f"The drain of {target} is not over after {seconds} s, and goes on until "
+                      f"'resume'. {refusal}") from None
+    if reply.findtext("drained") != "true":
+        who = ", ".join(dict.fromkeys(texts(reply, "lacking-member", "unheard-member")))
+        raise Failure(f"{who or 'A member'} cannot be heard, and may still send clients to "
+                      f"{target}. The drain goes on until 'resume'.")
+    return []
+
+
+def still_holds(standing: Standing, ending: set[Element]) -> list[str]:
+    """A warning for each order that a resume leaves, for a task that does not send it."""
+    def sentence(real: Element, order: Element) -> str:
+        kind, owner, reason = words(order)
+        address, source = real.findtext("address"), order.findtext("source")
+        if source == "member-maintenance":
+            return f"The maintenance of {member_in_maintenance(order)} still drains {address}."
+        whose = (f"the tag {order.findtext('tag')}" if source == "tag" else
+                 f"the host {address}" if source == "host" else
+                 f"{address} port {real.findtext('port')}")
+        what = {"setting": "setting maintenance"}.get(source or "", f"order {kind}")
+        return (f"The {what} of {whose} still holds{owner and f', by {owner}'}"
+                f"{reason and f': {reason}'}.")
+
+    found = list(dict.fromkeys(
+        sentence(real, order) for real in standing.servers()
+        for order in real.iterfind("covering-order")
+        if order not in ending and order.findtext("kind") != "force-up"))
+    more = len(found) - MOST_WARNINGS
+    return found[:MOST_WARNINGS] + [f"{more} further orders still hold."] * (more > 0)
 
 
 def describe(reals: Reals) -> list[dict[str, Any]]:
@@ -226,7 +331,7 @@ def describe(reals: Reals) -> list[dict[str, Any]]:
             for (member, server, address, port), real in reals.items()]
 
 
-def check_options(options: dict[str, Any]) -> None:
+def check_options(options: Options) -> None:
     kind = options["order"]
     if not options["virtual_server"] and kind not in ("drain", "resume") and not (
             options["tag"] and kind == "override-weight"):
@@ -235,64 +340,61 @@ def check_options(options: dict[str, Any]) -> None:
         raise Failure("A drain has no duration: it holds until 'resume'.")
     if kind != "override-weight" and options["weight"] is not None:
         raise Failure("Only the order override-weight takes a weight.")
+    if options.get("only_own") and (options["virtual_server"] or kind == "override-weight"):
+        raise Failure("Only the drain and the resume of a host or a tag take only_own.")
 
 
-def give(session: Session, options: dict[str, Any], check: bool) -> dict[str, Any]:
+def check_target(standing: Standing, options: Options) -> None:
+    """Fail for what may be a typing mistake. Finds the port of a real server."""
+    kind, target = options["order"], standing.target
+    if not standing.reals:
+        if kind == "drain":
+            known = bool(target.tag) and not options["wait"]
+        else:
+            known = bool(standing.resumable())
+        if not known:
+            advice = " To drain it before a server has it, set 'wait: false'."
+            raise Failure(f"There is no real server {'with ' if target.tag else ''}{target}."
+                          + (advice if target.tag and kind == "drain" else ""))
+    if target.server and target.address and not target.port:
+        ports = {key[3] for key in standing.reals}
+        if len(ports) > 1:
+            raise Failure(f"{target} is {len(ports)} real servers: name the port, too.")
+        target.port = ports.pop()
+
+
+def give(session: Session, options: Options, check: bool) -> dict[str, Any]:
     """Carry out the options of the module 'order'. Returns the task's result."""
     check_options(options)
-    kind, seconds = options["order"], options["timeout"]
+    membership.read_version(session, FIRST_VERSION)
+    kind = options["order"]
     target = read_target(session, options["virtual_server"], options["address"], options["port"])
     target.tag = options["tag"]
     with group.everybody(session) as members:
-        reals = reached = target.look(members, f"<oper-status/>{ORDER}")
-        held = host_order(session, target)
-        if kind == "drain" and ends_with_maintenance(held):
-            held = None
-        if not reals and (held is None or kind != "resume"):
-            raise Failure(f"There is no real server {'with ' if target.tag else ''}{target}.")
-        ports = {key[3] for key in reals}
-        if target.server and target.address and not target.port:
-            if len(ports) > 1:
-                raise Failure(f"{target} is {len(ports)} real servers: name the port, too.")
-            target.port = ports.pop()
-        if target.tag:
-            reached = changed_by_tag(session, reals, options)
-            changed = bool(reached)
-        elif target.server:
-            changed = any(is_needed(real, options) for real in reals.values())
-        else:
-            changed = (held is None) == (kind == "drain") or bool(
-                held is not None and options["cut"] and held.findtext("drained") != "true")
-        if held is not None:  # to cut a drain short does not make it ours
-            options = {**options, "reason": held.findtext("reason", "")}
-            reached = {key: real for key, real in reals.items()
-                       if not is_kept_out(real, options["reason"])}
-        if changed and not check and kind == "resume" and options["wait_for_health"]:
-            wait_until_healthy(members, target, reached, seconds)
-        lacking = []
-        warnings = []
+        standing = Standing.read(members, target)
+        check_target(standing, options)
+        ending = orders_to_end(session, standing, options) if kind == "resume" else []
+        changed = (bool(ending) or has_unlisted_order(standing) if kind == "resume"
+                   else needs_order(standing, options))
+        lacking, warnings = [], []
         if changed and not check:
-            reply = session.call(request(target, options))
-            warnings = [f"The maintenance of {each.text} still drains {target}."
-                        for each in reply.iterfind("maintenance-of")]
-            changed = not warnings
-            warnings += [each.text or "" for each in reply.iterfind("warning")]
-            warnings += [f"{session.name} has not stored the order: {each.text}"
-                         for each in reply.iterfind("not-stored")]
-            lacking = [each.text or "" for each in reply.iterfind("lacking-member")]
+            reply = ask(session, target, kind, inputs(standing, options))
+            changed = reply.findtext("ended") != "false"
+            lacking = texts(reply, "lacking-member")
+            warnings = texts(reply, "still-holds", "warning") + [
+                f"The maintenance of {name} still drains {target}."
+                for name in texts(reply, "maintenance-of")] + [
+                f"{session.name} has not stored the order: {text}"
+                for text in texts(reply, "not-stored")]
+        elif kind == "resume":
+            warnings = still_holds(standing, set(ending))
         if kind == "drain" and options["wait"] and not check:
-            gone = wait_until_drained(
-                [session, *(member for member in members[1:] if member.name not in lacking)],
-                target, seconds + (10 if options["cut"] else 0),
-                {key[0] for key in reals if (session.name, *key[1:]) not in reals})
-            members = [member for member in members if member.name not in gone]
-            if set(lacking) & {member.name for member in members}:
-                raise Failure(f"{', '.join(lacking)} did not get the order, and may still send "
-                              f"clients to {target}.")
-        now = reals if check else target.look(members, f"<oper-status/>{ORDER}")
-        held = host_order(session, target)
-    if kind == "resume" and not check:  # the order of a host outlasts that of a real server
-        changed = changed and (not target.server or describe(now) != describe(reals))
-    return {"changed": changed, "real_servers": describe(now), "lacking_members": lacking,
-            "host_reason": None if held is None else held.findtext("reason"),
-            **({"warnings": warnings} if warnings else {})}
+            warnings += wait_until_drained(members, target, options)
+            if deaf := set(lacking) & set(group.others(session)):
+                raise Failure(f"{', '.join(sorted(deaf))} did not get the order, and may still "
+                              f"send clients to {target}.")
+        if not check:
+            standing = Standing.read(members, target)
+    return {"changed": changed, "real_servers": describe(standing.reals),
+            "lacking_members": lacking, "host_reason": standing.reason("host"),
+            **({"warnings": list(dict.fromkeys(warnings))} if warnings else {})}

@@ -24,7 +24,7 @@ argument_specs:
         description: In place of C(rolling_address), the tag of the host's real servers and sorry servers.
         type: str
       rolling_reason:
-        description: The reason of the order. A host that is out of service for another reason stays so.
+        description: The reason of the order. Orders with another reason stay, such as a weight or a colleague's drain.
         type: str
         default: rolling change by Ansible
       rolling_drain_timeout:
@@ -32,7 +32,9 @@ argument_specs:
         type: int
         default: 300
       rolling_cut:
-        description: Cut off the connections that a real server has left after C(rolling_drain_timeout), and go on.
+        description:
+          - Cut off the connections that a real server has left after C(rolling_drain_timeout), and go on.
+          - A drain that has another reason is not cut, but the play goes on.
         type: bool
         default: false
       rolling_timeout:

@@ -4,6 +4,19 @@
     fail_msg: "'rolling_address' is empty."
     quiet: true
 
+# A drain without a wait would take a mistyped tag, and would stay.
+- name: Check that a server has the tag
+  noria.noria.order:
+    order: drain
+    tag: "{{ rolling_names[0] }}"
+  check_mode: true
+  changed_when: false
+  delegate_to: "{{ rolling_director }}"
+  loop: "{{ rolling_directors }}"
+  loop_control:
+    loop_var: rolling_director
+  when: rolling_by_tag
+
 # Each rolling_place is a director, and an address or the tag.
 - name: Take the host out everywhere, or nowhere
   block:
@@ -13,6 +26,7 @@
         address: "{{ omit if rolling_by_tag else rolling_place[1] }}"
         tag: "{{ rolling_place[1] if rolling_by_tag else omit }}"
         reason: "{{ rolling_reason }}"
+        only_own: true
         wait: false
         keep_serving: true
       delegate_to: "{{ rolling_place[0] }}"
@@ -27,6 +41,7 @@
         address: "{{ omit if rolling_by_tag else rolling_drain.rolling_place[1] }}"
         tag: "{{ rolling_drain.rolling_place[1] if rolling_by_tag else omit }}"
         reason: "{{ rolling_reason }}"
+        only_own: true
       delegate_to: "{{ rolling_drain.rolling_place[0] }}"
       loop: "{{ rolling_drains.results | select('changed') | list }}"
       loop_control:
@@ -43,6 +58,7 @@
     address: "{{ omit if rolling_by_tag else rolling_place[1] }}"
     tag: "{{ rolling_place[1] if rolling_by_tag else omit }}"
     reason: "{{ rolling_reason }}"
+    only_own: true
     timeout: "{{ rolling_drain_timeout }}"
     cut: "{{ rolling_cut }}"
     keep_serving: true
@@ -50,7 +66,6 @@
   loop: "{{ rolling_directors | product(rolling_names) | list }}"
   loop_control:
     loop_var: rolling_place
-  register: rolling_drains
 
 - name: Run the tasks
   ansible.builtin.include_tasks: "{{ rolling_file }}"
@@ -61,14 +76,13 @@
 - name: Bring the real server back when it passes its checks
   noria.noria.order:
     order: resume
-    address: "{{ omit if rolling_by_tag else rolling_drain.rolling_place[1] }}"
-    tag: "{{ rolling_drain.rolling_place[1] if rolling_by_tag else omit }}"
+    address: "{{ omit if rolling_by_tag else rolling_place[1] }}"
+    tag: "{{ rolling_place[1] if rolling_by_tag else omit }}"
     reason: "{{ rolling_reason }}"
+    only_own: true
     wait_for_health: true
     timeout: "{{ rolling_timeout }}"
-  delegate_to: "{{ rolling_drain.rolling_place[0] }}"
-  loop: "{{ rolling_drains.results }}"
+  delegate_to: "{{ rolling_place[0] }}"
+  loop: "{{ rolling_directors | product(rolling_names) | list }}"
   loop_control:
-    loop_var: rolling_drain
-    label: "{{ rolling_drain.rolling_place }}"
-  when: rolling_by_tag or rolling_drain.host_reason == rolling_reason
+    loop_var: rolling_place
