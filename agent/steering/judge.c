@@ -17,7 +17,7 @@ static const struct condition_kind kinds[] = {
     [DRAINED] = {"real-server-drained", "drained", .nature = CONDITION_ORDERED},
     [WEIGHTED] = {"override-weight", "override-weight", .nature = CONDITION_ORDERED},
     [HOST_DRAIN] = {"host-drain", "drain", .nature = CONDITION_ORDERED},
-    [TAG_ORDER] = {"tag-order", "ordered", .nature = CONDITION_ORDERED},
+    [TAG_ORDER] = {"tag-order", "order of a tag", .nature = CONDITION_ORDERED},
 };
 
 const struct condition_table steering_conditions = CONDITION_TABLE(kinds);
@@ -27,6 +27,13 @@ void steering_judge_stand_by(const struct lyd_node *server, const struct order *
 {
     judgement_add_for(judgement, STANDS_BY, server, "Put on standby by %s%s%s.", order->owner,
                       *order->reason ? ": " : "", order->reason);
+}
+
+static const char *name_target(enum steering_source source)
+{
+    if (source == STEERING_OF_TAG)
+        return " with its tag";
+    return source == STEERING_OF_HOST || source == STEERING_OF_MEMBER ? " with its host" : "";
 }
 
 void steering_judge_real(const struct steering_key *key, const struct steering_order *order,
@@ -50,9 +57,7 @@ void steering_judge_real(const struct steering_key *key, const struct steering_o
              "/%s[address='%s'][port='%" PRIu16 "']",
              key->virtual_server, steering_list_of(key), key->address, key->port);
     judgement_add(
-        judgement, kind, resource, "%s%s by %s%s%s.", phrases[kind],
-        order->source == STEERING_OF_HOST || order->source == STEERING_OF_MEMBER ? " with its host"
-                                                                                 : "",
+        judgement, kind, resource, "%s%s by %s%s%s.", phrases[kind], name_target(order->source),
         order->source == STEERING_OF_SETTING || !*order->owner ? "the configuration" : order->owner,
         *order->reason ? ": " : "", order->reason);
 }

@@ -235,6 +235,11 @@ static void end_drains(struct steering *steering)
     }
 }
 
+const char *member_drain_member_of(const struct steering_order *order)
+{
+    return order->reason + strnlen(order->reason, strlen(REASON));
+}
+
 bool member_drain_outlasts(const struct steering *steering, const char *address,
                            struct lyd_node *reply)
 {

@@ -14,6 +14,7 @@
 struct agent;
 struct lyd_node;
 struct steering;
+struct steering_order;
 
 /** Follow this member's maintenance from now on, and set steering->member_drain. */
 void member_drain_open(struct steering *steering);
@@ -23,6 +24,10 @@ void member_drain_close(struct steering *steering);
 
 /** Look at the drains again soon, because the order of a host has changed. */
 void member_drain_review(struct steering *steering);
+
+/** Return the name of the member whose maintenance has given an order. It borrows from the order.
+ */
+[[nodiscard]] const char *member_drain_member_of(const struct steering_order *order);
 
 /**
  * Return whether the drain of a host outlasts resume-host, because the maintenance of a present

@@ -7,13 +7,14 @@
 #include "agent/steering/cover.h"
 #include "agent/steering/giving.h"
 #include "agent/steering/internal.h"
+#include "agent/steering/member_drain.h"
+#include "base/string_match.h"
 #include "base/text.h"
 
 constexpr size_t NAMED_MAX = 20;
 
 /* One order that still holds. */
 struct remark {
-    const struct steering_order *place; /* Identifies an order that several servers share. */
     struct steering_order order;
     const char *tag;
     struct steering_key first; /* The first of its servers. */
@@ -25,17 +26,27 @@ struct remarks {
     size_t count, unnamed;
 };
 
+/* A team's order is stored for each of its virtual servers, with one date. */
+static bool is_shared(const struct remark *remark, const struct steering_order *order,
+                      const char *tag)
+{
+    const bool selects = order->source == STEERING_OF_TAG || order->source == STEERING_OF_HOST ||
+                         order->source == STEERING_OF_MEMBER;
+    return selects && remark->order.since == order->since && remark->order.kind == order->kind &&
+           same_string(remark->tag, tag);
+}
+
 static void note(struct remarks *remarks, const struct cover *cover, size_t index,
                  struct steering_key key)
 {
     const struct steering_order *order = cover->orders[index];
     for (struct remark *at = remarks->all; at < remarks->all + remarks->count; at++)
-        if (at->place == order && order != &cover->setting) {
+        if (is_shared(at, order, cover->tags[index])) {
             at->servers++;
             return;
         }
     if (remarks->count < NAMED_MAX)
-        remarks->all[remarks->count++] = (struct remark){order, *order, cover->tags[index], key, 1};
+        remarks->all[remarks->count++] = (struct remark){*order, cover->tags[index], key, 1};
     else
         remarks->unnamed++;
 }
@@ -61,7 +72,8 @@ static void add_way_out(struct text *text, const struct remark *remark)
     if (source == STEERING_OF_POOL)
         text_add_string(text, "That order follows its node in the compute pool.");
     else if (source == STEERING_OF_MEMBER)
-        text_add_string(text, "'noria group take-back' ends that.");
+        text_printf(text, "'noria group take-back %s' ends that.",
+                    member_drain_member_of(&remark->order));
     else if (source == STEERING_OF_SETTING)
         text_printf(text,
                     "'noria delete virtual-server %s real-server %s %u maintenance' and 'noria "

@@ -22,8 +22,8 @@ fixture_pair = shared_members(configuration=WEB)  # Each test leaves them withou
 @pytest.mark.smoke
 def test_group_order_holds_on_all_and_any_member_ends_it(pair):
     alpha, bravo = pair
-    for words in (["drain", "reason", "new disk"], ["force-down"], ["force-up"],
-                  ["override-weight", "weight", "7"]):
+    for words in (["override-weight", "weight", "7"], ["drain", "reason", "new disk"],
+                  ["force-down"], ["force-up"]):
         if "lacking-member" in give(alpha, ONE, *words):  # the machine is busy
             agree(pair, {ONE: words[0]})
         assert orders(alpha) == orders(bravo) == {ONE: words[0]}
@@ -43,6 +43,8 @@ def test_group_order_for_a_host_holds_on_all(pair):
     alpha.do("drain", "--host", ONE)
     agree(pair, {ONE: "drain"})
     bravo.do("resume", "--host", ONE)
+    agree(pair, {ONE: "override-weight"})
+    alpha.do("resume", "web", ONE)
     agree(pair, {})
 
 
@@ -241,10 +243,10 @@ def drain_host_over_maintenance(alpha):
 
 
 @pytest.mark.parametrize("first, meanwhile, expected", [
-    ("drain", delete_and_add, {}), ("force-up", drain_and_resume_host, {}),
-    ("force-down", set_maintenance, {ONE: "drain"}),
+    ("drain", delete_and_add, {}), ("force-up", drain_and_resume_host, {ONE: "force-up"}),
+    ("force-down", set_maintenance, {ONE: "force-down"}),
     ("force-down", set_maintenance_and_force_up, {ONE: "force-up"}),
-    ("force-up", drain_host_over_maintenance, {ONE: "force-down"})],
+    ("force-up", drain_host_over_maintenance, {ONE: "drain"})],
     ids=["deleted", "host", "maintenance", "later-order", "host-over-maintenance"])
 def test_group_member_that_was_off_gets_the_same_orders(group_factory, first, meanwhile, expected):
     pair = alpha, bravo = group_factory(2, configuration=WEB)
