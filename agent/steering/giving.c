@@ -181,8 +181,8 @@ static void reply(void *arg)
     if (!target->word || target->source == STEERING_OF_TAG ||
         (target->source == STEERING_OF_HOST && is_team))
         state_add_number(giving->call->reply, "real-servers", giving->count);
-    if (!kind)
-        state_add_flag(giving->call->reply, "ended", giving->edits.count);
+    if (!kind && !giving->edits.count)
+        state_add_flag(giving->call->reply, "ended", false);
     if (!kind || kind == STEERING_ORDER_WEIGHT)
         add_remarks(giving);
     if (kind == STEERING_ORDER_DRAIN && child_node(giving->call->request, "wait"))

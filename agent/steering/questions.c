@@ -45,13 +45,10 @@ static void list_silent(struct question *question)
             answers->silent[answers->silent_count++] = *at;
 }
 
+/* The question is not in the list any more. */
 static void finish(struct question *question)
 {
     struct steering *steering = question->steering;
-    struct question **place = &steering->questions;
-    while (*place != question)
-        place = &(*place)->next;
-    *place = question->next;
     if (!question->answers.own && !steering->stopping)
         question->answers.own = answer(steering, steering_self(steering), question->text);
     question->done(question->arg, &question->answers);
@@ -64,40 +61,48 @@ static void finish(struct question *question)
 
 static void on_limit(uv_timer_t *timer)
 {
-    list_silent(timer->data);
-    finish(timer->data);
+    struct question *question = timer->data, **place = &question->steering->questions;
+    while (*place != question)
+        place = &(*place)->next;
+    *place = question->next;
+    list_silent(question);
+    finish(question);
 }
 
-static struct question *find_complete(const struct steering *steering)
+static bool is_complete(struct question *question)
 {
-    struct question *question = steering->questions;
-    for (; question && !steering->stopping; question = question->next) {
-        list_silent(question);
-        if (question->answers.own && !question->answers.silent_count)
-            break;
-    }
-    return question;
+    if (question->steering->stopping)
+        return true;
+    list_silent(question);
+    return question->answers.own && !question->answers.silent_count;
 }
 
+/* The end of a question may add or end others, so each search begins anew. */
 void questions_review(struct steering *steering)
 {
-    for (struct question *question; (question = find_complete(steering));)
+    for (struct question **place = &steering->questions; *place;) {
+        struct question *question = *place;
+        if (!is_complete(question)) {
+            place = &question->next;
+            continue;
+        }
+        *place = question->next;
         finish(question);
+        place = &steering->questions;
+    }
 }
 
 void questions_ask(struct steering *steering, json_t *question, bool waits,
                    void (*done)(void *arg, const struct answers *answers), void *arg)
 {
     struct question *asked = xmalloc(sizeof(*asked));
-    *asked = (struct question){.next = steering->questions,
-                               .steering = steering,
+    *asked = (struct question){.steering = steering,
                                .serial = ++steering->serial,
                                .text = question,
                                .answers.others = json_object(),
                                .limit = timer_new(&steering->agent->loop, asked),
                                .done = done,
                                .arg = arg};
-    steering->questions = asked;
     list_silent(asked);
     const bool is_sent =
         asked->answers.silent_count &&
@@ -105,10 +110,13 @@ void questions_ask(struct steering *steering, json_t *question, bool waits,
                         json_pack("{sI sO}", "ask", asked->serial, "question", question));
     if (!waits)
         asked->answers.silent_count = 0;
-    if (is_sent && waits)
-        uv_timer_start(asked->limit, on_limit, MEMBER_ANSWER_MS, 0);
-    else
+    if (!is_sent || !waits) {
         finish(asked);
+        return;
+    }
+    asked->next = steering->questions;
+    steering->questions = asked;
+    uv_timer_start(asked->limit, on_limit, MEMBER_ANSWER_MS, 0);
 }
 
 static struct question *find(const struct steering *steering, const json_t *serial)

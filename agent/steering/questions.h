@@ -39,8 +39,7 @@ void questions_ask(struct steering *steering, json_t *question, bool waits,
 /** Take a message of the channel RING_ORDERS. Return false if it is no question and no answer. */
 bool questions_take(struct steering *steering, uint32_t sender, const json_t *message);
 
-/** End the questions that wait for nobody any more, because members have gone or the agent stops.
- */
+/** End the questions that wait for nobody: members have gone, or the agent stops. */
 void questions_review(struct steering *steering);
 
 #endif

@@ -147,6 +147,16 @@ static void follow_order(struct health_server *server)
     publish_server_conditions(server);
 }
 
+static void follow_orders(struct health_service *service)
+{
+    for (size_t i = 0; i < service->total_count; i++)
+        if (service->servers[i].was_out != server_is_out(&service->servers[i]))
+            follow_order(&service->servers[i]);
+    for (size_t i = 0; service->slow_start && i < service->server_count; i++)
+        server_update_steering(&service->servers[i]);
+    service_note_quorum(service);
+}
+
 void service_note_orders(struct health_service *service)
 {
     if (service->order_generation == steering_order_generation(service->engine->backend->agent))
@@ -156,14 +166,9 @@ void service_note_orders(struct health_service *service)
     if (any)
         service_count_servers(service);
     uv_mutex_unlock(&service->engine->lock);
-    if (!any)
-        return;
-    for (size_t i = 0; i < service->total_count; i++)
-        if (service->servers[i].was_out != server_is_out(&service->servers[i]))
-            follow_order(&service->servers[i]);
-    for (size_t i = 0; service->slow_start && i < service->server_count; i++)
-        server_update_steering(&service->servers[i]);
-    service_note_quorum(service);
+    if (any)
+        follow_orders(service);
+    /* The order on a sorry page without checks changes the answer, too. */
     if (service_needs_answer(service) && !service->untold)
         review_quorum_conditions(service);
 }
