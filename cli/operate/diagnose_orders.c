@@ -10,9 +10,6 @@
 #include "view/data.h"
 #include "view/format.h"
 
-/* With the member's name, this is the reason of a drain that a maintenance has ordered. */
-static constexpr char MAINTENANCE_REASON[] = "noria group maintenance ";
-
 /* An agent of 0.8.0 names no source, but lists the drained hosts. */
 static const char *find_source(struct session *session, const struct lyd_node *server,
                                const struct lyd_node *order)

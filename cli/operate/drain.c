@@ -24,6 +24,12 @@
 static constexpr uint32_t STEP_SECONDS = 1;
 static constexpr uint32_t CHECKS_SECONDS = 300;
 
+/* An agent of 0.8.0 lacks the inputs wait and only-wait, and the output ended. */
+static bool is_old_agent(const struct ly_ctx *ctx)
+{
+    return !lys_find_path(ctx, nullptr, "/noria-operations:drain-host/only-wait", 0);
+}
+
 /* Return whether the agent has the input wait. If not, print an error. */
 [[nodiscard]] static bool can_wait(struct session *session)
 {
@@ -33,7 +39,7 @@ static constexpr uint32_t CHECKS_SECONDS = 300;
         command_failed(&err);
         return false;
     }
-    if (lys_find_path(ctx, nullptr, "/noria-operations:drain-host/only-wait", 0))
+    if (!is_old_agent(ctx))
         return true;
     terminal_error("--wait needs an agent of Noria 0.9.0 or later, so nothing was done. Upgrade "
                    "and restart the agent, or leave out --wait");
@@ -48,10 +54,14 @@ static void print_warnings(const struct lyd_node *reply)
         move_print_warnings(reply);
 }
 
+/* The maintenance in the output maintenance-of has a sentence of its own. */
 static void print_still_holds(const struct lyd_node *reply)
 {
+    AUTO_FREE char *told =
+        xformat("(" MAINTENANCE_REASON "%s)", data_text(reply, "maintenance-of"));
     DATA_FOR(reply, "still-holds", sentence)
-        terminal_print(WARNING, "%s\n", data_text(sentence, ""));
+        if (!strstr(data_text(sentence, ""), told))
+            terminal_print(WARNING, "%s\n", data_text(sentence, ""));
 }
 
 /*
@@ -219,11 +229,11 @@ static void print_nothing_ended(const struct target *target)
         terminal_print(PLAIN, "No real server of %s had an order of its own.\n", target->server);
 }
 
-/* An agent of 0.8.0 lacks the output ended. It refuses to end nothing, or counts no server. */
 static bool has_ended(const struct lyd_node *reply)
 {
-    return data_find(reply, "ended") ? data_is(reply, "ended", "true")
-                                     : !data_is(reply, "real-servers", "0");
+    if (data_is(reply, "real-servers", "0") && is_old_agent(LYD_CTX(reply)))
+        return false;
+    return !data_is(reply, "ended", "false");
 }
 
 /* What still holds comes last, so that the last line never suggests that a server is back. */

@@ -10,6 +10,9 @@
 
 #define OPERATIONS "urn:noria:yang:noria-operations"
 
+/** With the member's name, this is the reason of a drain that a maintenance has ordered. */
+#define MAINTENANCE_REASON "noria group maintenance "
+
 /** The target of a command, and the command's options. Exactly one of the first three is set. */
 struct target {
     const char *server; /**< The virtual server's name. */

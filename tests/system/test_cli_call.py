@@ -36,7 +36,8 @@ def test_cli_calls_an_action_with_its_input(daemon, session):
     order = order_of(session, ONE)
     assert (order["kind"], order["reason"]) == ("force-down", "<new> disk") and "until" in order
     assert noria(daemon, *REAL, "override-weight", "weight", "7").status == 0
-    assert order_of(session, ONE)["weight"] == "7"
+    assert order_of(session, ONE)["kind"] == "force-down", "a weight brings no server back"
+    assert session.get("virtual-servers/virtual-server/real-server/covering-order/weight") == ["7"]
     assert noria(daemon, *REAL, "resume").status == 0
     assert sum_of(session, ONE) == -1
 

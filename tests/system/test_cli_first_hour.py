@@ -78,11 +78,12 @@ def test_cli_shows_one_vrrp_instance(daemon):
 
 
 @own_daemon
-def test_cli_says_that_a_drain_replaces_the_order_of_another(daemon):
+def test_cli_says_that_a_drain_replaces_an_order_but_no_setting(daemon):
     real = "virtual-server web real-server 198.51.100.11"
     do(daemon, f"set {real} maintenance order drain owner anna reason disk")
     do(daemon, "commit")
-    assert re.search(r"replaces the drain that anna ordered \d+ s ago \(disk\)",
+    assert "replaces" not in do(daemon, "drain web --reason fan")
+    assert re.search(r"replaces the drain that root ordered \d+ s ago \(fan\)",
                      do(daemon, "drain web"))
     assert "replaces" not in do(daemon, "drain web 198.51.100.11")
 

@@ -8,6 +8,7 @@ import pytest
 from cli import Terminal, follow_advice, noria
 from deploy import read, run, sorry, tags
 from kit.daemons import configured
+from kit.networks import Network
 from kit.steering import act, sum_of
 from netconf import real, server, servers, wait_for
 from users import Users
@@ -191,3 +192,14 @@ def test_completion_offers_tags(daemon):
     run(daemon, "drain --tag red")
     assert offered("resume", "--tag") == ["red"]
     assert offered("drain", "--tag") == ["blue", "green"]
+
+
+def test_a_members_maintenance_is_named_once_and_with_its_end(tmp_path):
+    with Network(tmp_path) as network:
+        alpha, bravo = network(2, configuration=SITE)
+        alpha.commit(f"set virtual-server web real-server {bravo.address}:80")
+        bravo.do("call", "begin-maintenance", "force", "true")  # No engine ends a drain here.
+        wait_for(lambda: "(member in maintenance)" in alpha.noria("servers", "web").out, "a drain")
+        said = alpha.do("resume", "--host", bravo.address)
+        assert said.count("take-back") == 1 and "Taken back" not in said
+        assert "noria group take-back bravo" in alpha.noria("diagnose").out
