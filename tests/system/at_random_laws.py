@@ -1,6 +1,7 @@
 """The laws of test_servers_at_random.py, judged by what clients get and what the agent shows.
 
-No law computes who should serve. An answer is real if it comes from a real server or a backup pool.
+Only the law 'list' computes who should serve, from the list of at_random_orders.py. An answer is
+real if it comes from a real server or a backup pool.
 The agent cannot tell a wrong check from a dead server. So a dead server that min-servers keeps may
 fail its clients, and a backup that fails its check is only a last resort, even if it answers.
 """
@@ -9,7 +10,8 @@ import collections
 import itertools
 import time
 
-from at_random_site import FOREIGN, REAL, SORRY, TEAM
+from at_random_orders import REAL, SORRY
+from at_random_site import FOREIGN, TEAM
 
 LAWS = {
     "status": "the status is critical exactly when new clients get no real answer",
@@ -18,6 +20,8 @@ LAWS = {
     "role": "with selects-role, only a lost quorum or a dead sorry page is a fault",
     "all": "if one new client gets a real answer, all clients do",
     "out": "a deleted, disabled or drained server gets no new client",
+    "list": "a server gets new clients exactly as the operators' list says",
+    "owner": "the order in force on a server is on that list, with its owner",
     "checks": "the agent shows which servers pass their checks",
     "flows": "a drain of a UDP server ends within seconds",
     "orders": "a refusal changes no order, and no order reaches beyond its tag or its team",
@@ -33,6 +37,7 @@ Breach = collections.namedtuple("Breach", "law service text")
 LIFETIME = 150
 HANGS_UP = 0.15  # the share of the connections that end in a round, so that some drains end
 UDP_DRAIN = 10  # seconds after which the rounds stop until a drain has ended
+HEAVIEST = 3  # Only a slow start makes the kernel's weights larger.
 
 
 class Observer:
@@ -169,13 +174,43 @@ class Observer:
         answers = self.answers + regulars
         text = f"new clients get {self.answers}, and returning ones {regulars}"
         removed = set(answers) - {None, *self.service.find_hosts(REAL, SORRY)}
-        out = self.service.find_tagged(self.step.drains) | {
-            host for (_, host), order in shown.orders.items()
-            if order.kind in ("drain", "force-down")}
+        out = {host for (_, host), order in shown.orders.items()
+               if order.kind in ("drain", "force-down")}
         if removed or out.intersection(self.answers) or shown.drained.intersection(regulars):
             yield self.breach("out", f"{text}; the orders are {shown.orders}")
         elif self.is_served() and not self.are_real(answers, shown):
             yield self.breach("all", text)
+
+    def find_shares(self):
+        """
+        By (host, port), the weights of the servers that should get new clients. The agent has a say
+        only in which failed servers min-servers keeps.
+        """
+        service, orders = self.service, self.site.orders
+        weights = {key: weight for key in service.settings.entries
+                   if (weight := orders.find_weight(service, key))}
+        working = [(role, host) for role, host in weights if not service.is_checked(role)
+                   or self.site.passes(service, host) or host in self.shown.kept]
+        serving = [key for key in working if key[0] == REAL]
+        if sum(map(weights.get, serving)) < service.settings.quorum:
+            serving = ([key for key in working if key[0] == SORRY] or serving
+                       or [key for key in weights if key[0] == SORRY])
+        return {(key[1], service.find_port(key)): weights[key] for key in serving}
+
+    def judge_list(self, weights, may_start_slowly):
+        """A few clients reach each server only by round robin, so the kernel's table counts too."""
+        service, orders, shares = self.service, self.site.orders, self.find_shares()
+        hosts = {host for host, _ in shares if self.site.is_running(service, host)}
+        answers = set(self.answers) - {None}
+        is_scaled = may_start_slowly and max(weights.values(), default=0) > HEAVIEST
+        covering = {key: orders.find_covering(service, key) for key in service.settings.entries}
+        if (not (answers == hosts if service.settings.scheduler == "rr" else answers <= hosts)
+                or not (weights.keys() == shares.keys() if is_scaled else weights == shares)):
+            yield self.breach("list", f"new clients get {self.answers} by the weights {weights}, "
+                                      f"and not by {shares}; the list has {covering}")
+        for key, order in self.shown.orders.items():
+            if not any(order[:2] == (each.kind, each.owner) for each in covering[key]):
+                yield self.breach("owner", f"{key} has {order}, and the list {covering[key]}")
 
     # -- The laws of a step ------------------------------------------------------------------------
 

@@ -1,15 +1,18 @@
-"""What the operator of test_servers_at_random.py has configured, can do, and can read."""
+"""What the operators of test_servers_at_random.py have configured, can do, and can read."""
 
 import collections
 import dataclasses
+import ipaddress
 import itertools
+import pathlib
 import socket
 import xml.etree.ElementTree as ElementTree
 
 import paramiko
 
 from at_random_network import DIRECTOR, VIP, Clients
-from daemon import nacm
+from at_random_orders import REAL, SORRY, TAG, Orders
+from daemon import USER, nacm
 from health import HEALTH, check, health
 from kit.hosts import entered
 from kit.ssh import keygen
@@ -21,7 +24,6 @@ OPERATIONS = "urn:noria:yang:noria-operations"
 PREVIEW = "urn:noria:yang:noria-preview"
 
 HOSTS = [f"198.51.100.{number}" for number in range(11, 17)]
-REAL, SORRY = "real", "sorry"
 
 PROTOCOLS = {"tcp": "", "sticky": "<persistence><timeout>3600</timeout></persistence>",
              "udp": "<protocol>udp</protocol>"}
@@ -29,7 +31,9 @@ PROTOCOLS = {"tcp": "", "sticky": "<persistence><timeout>3600</timeout></persist
 FALLBACKS = {"plain": [], "page": HOSTS[4:], "checked-page": HOSTS[4:], "pool": HOSTS[3:]}
 SCHEDULERS = ("rr", "wlc", "wrr")
 CHECK_PORTS = 1000  # A virtual server's check asks at a port this far above the server's own.
+OTHER_PORTS = 2000  # A real server that is renumbered moves so far up, or back again.
 
+ROOT, COLLEAGUE = OPERATORS = ("root", USER)  # Both may give any order. Only the first is local.
 TEAM = "team"  # This login may give orders in each virtual server but the following.
 FOREIGN = ("tcp-plain", "sticky-pool")
 
@@ -57,6 +61,7 @@ class Entry:
     weight: int = 1
     enabled: bool = True
     tags: frozenset = frozenset()
+    shift: int = 0  # of its port from that of the virtual server
 
 
 @dataclasses.dataclass
@@ -82,7 +87,6 @@ class Service:
         self.settings = Settings({key: Entry(tags=frozenset([tag])) for key, tag in first},
                                  scheduler=SCHEDULERS[port // 2 % 3], floor=(0, 1, 2)[port % 3],
                                  selects_role=port % 6 == 0)
-        self.orders = {}  # by host, the last action on its real server, until a resume
         self.rejecting = set()  # the hosts that fail the check although they may work
 
     def find_hosts(self, *roles):
@@ -94,9 +98,8 @@ class Service:
         """The hosts whose answer is a real one."""
         return self.find_hosts(REAL, SORRY) if self.fallback == "pool" else self.find_hosts(REAL)
 
-    def find_tagged(self, tag):
-        """The hosts of the servers with this tag."""
-        return {host for (_, host), entry in self.settings.entries.items() if tag in entry.tags}
+    def find_port(self, key):
+        return self.port + self.settings.entries[key].shift
 
     def is_checked(self, role):
         return role == REAL or self.fallback != "page"
@@ -113,7 +116,7 @@ class Service:
             common = f"<weight>{entry.weight}</weight>" + "".join(
                 f"<tag>{tag}</tag>" for tag in sorted(entry.tags))
             if role == REAL:
-                content += real(host, self.port,
+                content += real(host, self.port + entry.shift,
                                 f"{common}<enabled>{str(entry.enabled).lower()}</enabled>")
             else:
                 content += (f"<sorry-server><address>{host}</address><port>{self.port}</port>"
@@ -121,25 +124,30 @@ class Service:
         return servers(server(self.name, content, VIP, self.port, operation="replace"))
 
 
-class TeamSession(SshSession):
-    """The team's session, by SSH in the director's namespace."""
+class Login(SshSession):
+    """A user's session, by SSH in the director's namespace."""
+
+    def __init__(self, daemon, user):
+        self.user = user
+        super().__init__(daemon)
 
     def connect(self, daemon, timeout):
         with entered(DIRECTOR):
             link = socket.create_connection(("127.0.0.1", daemon.ssh_port))
-        return self.log_in(link, timeout, username=TEAM,
-                           pkey=paramiko.Ed25519Key(filename=str(daemon.folder / TEAM)))
+        return self.log_in(link, timeout, username=self.user,
+                           pkey=paramiko.Ed25519Key(filename=str(daemon.folder / self.user)))
 
 
-def configure_team(daemon, services):
-    """Returns the agent's first configuration, with the team's login and rights."""
+def configure_logins(daemon, services):
+    """Returns the agent's first configuration, with the logins and the team's rights."""
     rules = "".join(
         f'<rule><name>{each.name}</name><path xmlns:v="{SERVERS}">/v:virtual-servers/'
         f"v:virtual-server[v:name='{each.name}']</path><action>permit</action></rule>"
         for each in services if each.name not in FOREIGN)
-    key = keygen(daemon.folder / TEAM, "ed25519")
-    return daemon.default_configuration(
-        f"<user><name>{TEAM}</name><authorized-key>{key}</authorized-key></user>") + nacm(
+    users = "".join(f"<user><name>{user}</name><authorized-key>"
+                    f"{keygen(daemon.folder / user, 'ed25519')}</authorized-key></user>"
+                    for user in (COLLEAGUE, TEAM))
+    return daemon.default_configuration(users) + nacm(
         f"<group><name>{TEAM}</name><user-name>{TEAM}</user-name></group>",
         f"<rule-list><name>{TEAM}</name><group>{TEAM}</group>{rules}</rule-list>")
 
@@ -151,9 +159,10 @@ class Site:
         self.daemon, self.servers, self.clients = daemon, farm, Clients(farm)
         self.services = [Service(*kinds, port) for port, kinds
                          in enumerate(itertools.product(PROTOCOLS, FALLBACKS), 8001)]
-        daemon.config.write_text(configure_team(daemon, self.services))
+        daemon.config.write_text(configure_logins(daemon, self.services))
         self.session = daemon.start().session()
-        self.drained_hosts, self.team_hosts, self.ordered_tags = set(), set(), set()
+        self.logins = {}  # by user
+        self.orders = Orders()
         for service in self.services:
             for host in sorted({host for _, host in service.candidates}):
                 self.set_server(service, host, True)
@@ -163,6 +172,13 @@ class Site:
 
     def close(self):
         self.session.socket.close()
+        while self.logins:
+            self.logins.popitem()[1].transport.close()
+
+    def find_session(self, user):
+        if user != ROOT and user not in self.logins:
+            self.logins[user] = Login(self.daemon, user)
+        return self.logins.get(user, self.session)
 
     def restart_agent(self):
         self.close()
@@ -179,7 +195,7 @@ class Site:
 
     def set_server(self, service, host, runs):
         """Start or stop a server. The port of its check is open unless the server rejects it."""
-        for port, is_open in ((service.port, runs),
+        for port, is_open in ((service.port, runs), (service.port + OTHER_PORTS, runs),
                               (service.port + CHECK_PORTS, runs and host not in service.rejecting)):
             if is_open != ((host, port) in self.servers.running):
                 (self.servers.start if is_open else self.servers.stop)(host, port)
@@ -192,24 +208,32 @@ class Site:
     def commit_with_loss(self):
         self.session.rpc(f'<commit><accept-loss xmlns="{HISTORY}">true</accept-loss></commit>')
 
-    def order(self, service, host, action, content=""):
+    def order(self, user, service, host, action, content=""):
         """Call an action of a real server, or without a host, of the virtual server."""
         call = f'<{action} xmlns="{OPERATIONS}">{content}</{action}>'
-        target = real(host, service.port, call) if host else call
-        return self.session.rpc(
+        target = real(host, service.find_port((REAL, host)), call) if host else call
+        return self.find_session(user).rpc(
             f'<action xmlns="urn:ietf:params:xml:ns:yang:1"><virtual-servers xmlns="{SERVERS}">'
             f"{server(service.name, target)}</virtual-servers></action>")
 
-    def order_host(self, host, rpc, content="", session=None):
-        return (session or self.session).rpc(
-            f'<{rpc} xmlns="{OPERATIONS}"><address>{host}</address>{content}</{rpc}>')
+    def order_set(self, user, target, action, content=""):
+        """Call the rpc of an action for a tag or a host."""
+        sort, name = target
+        rpc, leaf = f"{action}-{sort}", "tag" if sort == TAG else "address"
+        return self.find_session(user).rpc(
+            f'<{rpc} xmlns="{OPERATIONS}"><{leaf}>{name}</{leaf}>{content}</{rpc}>')
 
-    def order_as_team(self, host, rpc, content=""):
-        with TeamSession(self.daemon) as session:
-            return self.order_host(host, rpc, content, session)
-
-    def order_tag(self, tag, rpc, content=""):
-        return self.session.rpc(f'<{rpc} xmlns="{OPERATIONS}"><tag>{tag}</tag>{content}</{rpc}>')
+    def read_kernel(self):
+        """By the port of each virtual server, the weights other than 0 by (host, port)."""
+        found, weights = {}, {}
+        table = pathlib.Path(f"/proc/{self.daemon.process.pid}/net/ip_vs").read_text("ascii")
+        for kind, where, *more in map(str.split, table.splitlines()[3:]):
+            address, port = (int(each, 16) for each in where.split(":"))
+            if kind != "->":
+                weights = found[port] = {}
+            elif int(more[1]):
+                weights[str(ipaddress.ip_address(address)), port] = int(more[1])
+        return found
 
     def read(self):
         """What the agent shows of each virtual server, by name."""

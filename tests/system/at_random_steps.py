@@ -1,7 +1,7 @@
 """The steps of test_servers_at_random.py. A new kind is a function, and a row in a table below.
 
-A step returns a Step, or None if it finds nothing to act on. It knows only what the operator knows:
-the configuration, the orders given, and the agent's replies.
+A step returns a Step, or None if it finds nothing to act on. It knows only what the operators
+know: the configuration, the orders given, and the agent's replies.
 """
 
 import copy
@@ -9,12 +9,15 @@ import dataclasses
 import re
 import xml.etree.ElementTree as ElementTree
 
-from at_random_site import FOREIGN, HOSTS, REAL, SCHEDULERS, Entry
+from at_random_orders import (DOWN, DRAIN, EVERYWHERE, HOST, REAL, SERVER, SORRY, TAG, UP, WEIGHT,
+                              Said, reaches)
+from at_random_site import FOREIGN, HOSTS, OPERATORS, OTHER_PORTS, SCHEDULERS, TEAM, Entry
 from netconf import RpcError
 
 FORCE = "<force>true</force>"
-INSISTS = 0.5  # how often the operator overrides a refusal
+INSISTS = 0.5  # how often an operator overrides a refusal
 TAGS = ("blue", "green", "canary")  # Few servers are canaries, so the guard often lets those drain.
+WEIGHTS = (0, 0, 1, 2, 3, 3)
 
 
 @dataclasses.dataclass
@@ -24,7 +27,6 @@ class Step:
     keeps: list = dataclasses.field(default_factory=list)  # services that must keep their answer
     cuts: list = dataclasses.field(default_factory=list)  # hosts whose connections may break
     spares: list = dataclasses.field(default_factory=list)  # services whose orders must not change
-    drains: str = ""  # a tag whose servers must get no new client
     needs_floor: bool = False  # Only min-servers keeps the answer.
     was_forced: bool = False  # a drain that was refused at first
     kind: str = ""
@@ -47,8 +49,8 @@ def draw_from(table, draw, *arguments):
 
 def add(draw, service, settings):
     if key := pick(draw, set(service.candidates) - set(settings.entries)):
-        settings.entries[key] = Entry()
-    return key and f"add {key[0]} server {key[1]}"
+        settings.entries[key] = Entry(tags=frozenset(draw.sample(TAGS, draw.choice((0, 1, 1, 2)))))
+    return key and f"add {key[0]} server {key[1]}, tagged {sorted(settings.entries[key].tags)}"
 
 
 def delete(draw, _service, settings):
@@ -92,6 +94,21 @@ def switch_tag(draw, _service, settings):
     return f"give {key[0]} server {key[1]} the tags {sorted(settings.entries[key].tags)}"
 
 
+def renumber(draw, service, settings):
+    """Move a real server, or all of them, to the other port. The tags stay.
+
+    The laws know a server by its host, so one that may also be a sorry server keeps its port.
+    """
+    if not (keys := sorted(key for key in settings.entries
+                           if (SORRY, key[1]) not in service.candidates)):
+        return None
+    keys = keys if draw.random() < 0.3 else [draw.choice(keys)]
+    for key in keys:
+        settings.entries[key].shift = OTHER_PORTS - settings.entries[key].shift
+    return "move " + ", ".join(f"{key[1]} to port {service.port + settings.entries[key].shift}"
+                               for key in keys)
+
+
 def set_scheduler(draw, _service, settings):
     settings.scheduler = pick(draw, set(SCHEDULERS) - {settings.scheduler})
     return f"set the scheduler {settings.scheduler}"
@@ -105,16 +122,17 @@ def set_floor_or_role(draw, _service, settings):
     return f"set min-servers {settings.floor} and selects-role {settings.selects_role}"
 
 
-EDITS = {add: 5, delete: 4, disable: 2, enable: 4, set_weight: 3, set_quorum: 3, switch_tag: 3,
-         set_scheduler: 1, set_floor_or_role: 2}
+EDITS = {add: 5, delete: 4, disable: 2, enable: 4, set_weight: 3, set_quorum: 3, switch_tag: 4,
+         renumber: 2, set_scheduler: 1, set_floor_or_role: 2}
 
 
 # -- Steps of one virtual server -------------------------------------------------------------------
 
 def find_cuts(service, effects):
     """The hosts of which the preview says that their connections are cut."""
+    ports = f"({service.port}|{service.port + OTHER_PORTS})"
     return [host for host in HOSTS for text in effects if re.search(r"\bcuts?\b", text)
-            and re.search(rf"{re.escape(host)}(:| port ){service.port}\b", text)]
+            and re.search(rf"{re.escape(host)}(:| port ){ports}\b", text)]
 
 
 def commit(draw, site, service):
@@ -136,9 +154,12 @@ def commit(draw, site, service):
         site.commit_with_loss()
         step = Step(f"{text} (refused, then with accept-loss)", [], step.cuts)
     step.text += "".join(f"\n        preview: {effect}" for effect in effects)
+    # A server with another port is another server. The own orders of the former one end with it.
+    staying = {(SERVER, key[1]) for key, entry in service.settings.entries.items() if key[0] == REAL
+               and key in settings.entries and settings.entries[key].shift == entry.shift}
+    site.orders.take_back([each for each in site.orders.find_own(service)
+                           if each.target not in staying])
     service.settings = settings
-    service.orders = {host: action for host, action in service.orders.items()
-                      if (REAL, host) in settings.entries}
     return step
 
 
@@ -163,62 +184,100 @@ def try_drain(draw, text, hosts, services, call):
     return Step(text + (f"\n        warning: {warning}" if warning else ""), keeps), True
 
 
+def try_resume(site, text, orders, call, may_be_denied=False):
+    """Take back some orders. Only a resume that has nothing to end may fail otherwise."""
+    try:
+        call()
+    except RpcError as error:
+        if not (may_be_denied if error.tag == "access-denied"
+                else not orders and error.tag in ("in-use", "data-missing")):
+            raise
+        return Step(f"{text} ({error.tag})", site.services, spares=site.services)
+    site.orders.take_back(orders)
+    return Step(text)
+
+
+def note_own(site, service, host, user, kind, weight=None):
+    """Note an order on a real server, or without a host, on each one that is configured."""
+    for role, each in service.settings.entries:
+        if role == REAL and host in (each, None):
+            site.orders.give(Said(user, kind, (SERVER, each), service.name, weight))
+
+
 def drain(draw, site, service):
     if not (host := pick(draw, service.find_hosts(REAL))):
         return None
-    step, is_done = try_drain(draw, f"drain {host}", [host], [service],
-                              lambda force: site.order(service, host, "drain", force))
+    user = draw.choice(OPERATORS)
+    step, is_done = try_drain(draw, f"{user}: drain {host}", [host], [service],
+                              lambda force: site.order(user, service, host, DRAIN, force))
     if is_done:
-        service.orders[host] = "drain"
+        note_own(site, service, host, user, DRAIN)
     return step
 
 
 def drain_all(draw, site, service):
     if not (hosts := service.find_hosts(REAL)):
         return None
-    step, is_done = try_drain(draw, "drain all real servers", hosts, [service],
-                              lambda force: site.order(service, None, "drain", force))
+    user = draw.choice(OPERATORS)
+    step, is_done = try_drain(draw, f"{user}: drain all real servers", hosts, [service],
+                              lambda force: site.order(user, service, None, DRAIN, force))
     if is_done:
-        service.orders.update(dict.fromkeys(hosts, "drain"))
+        note_own(site, service, None, user, DRAIN)
     return step
 
 
+def give(draw, site, service, host, kind):
+    """Give an order that no guard refuses to a real server, or without a host, to all of them."""
+    user = draw.choice(OPERATORS)
+    weight = draw.choice(WEIGHTS) if kind == WEIGHT else None
+    site.order(user, service, host, kind, f"<weight>{weight}</weight>" * (kind == WEIGHT))
+    note_own(site, service, host, user, kind, weight)
+    return Step(f"{user}: {kind}{f' {weight}' * (kind == WEIGHT)} of {host or 'all real servers'}",
+                cuts=[host] * (kind == DOWN))
+
+
 def force_down(draw, site, service):
-    if not (host := pick(draw, service.find_hosts(REAL))):
-        return None
-    site.order(service, host, "force-down")
-    service.orders[host] = "force-down"
-    return Step(f"force-down {host}", cuts=[host])
+    host = pick(draw, service.find_hosts(REAL))
+    return host and give(draw, site, service, host, DOWN)
+
+
+def force_up(draw, site, service):
+    """It overrules only orders: its server passes the checks, and no step changes that."""
+    host = pick(draw, (host for host in service.find_hosts(REAL) if site.passes(service, host)
+                       and site.orders.is_out(service, (REAL, host))))
+    return host and give(draw, site, service, host, UP)
 
 
 def override_weight(draw, site, service):
-    if not (host := pick(draw, service.find_hosts(REAL))):
-        return None
-    weight = draw.choice((0, 0, 1, 3))
-    site.order(service, host, "override-weight", f"<weight>{weight}</weight>")
-    service.orders[host] = "override-weight"
-    return Step(f"override-weight {weight} of {host}")
+    host = pick(draw, service.find_hosts(REAL))
+    return host and give(draw, site, service, host if draw.random() < 0.8 else None, WEIGHT)
+
+
+def resume_own(draw, site, service, host):
+    user = draw.choice(OPERATORS)
+    orders = [each for each in site.orders.find_own(service) if host in (each.target[1], None)]
+    return try_resume(site, f"{user}: resume {host or 'all servers'}", orders,
+                      lambda: site.order(user, service, host, "resume"))
 
 
 def resume(draw, site, service):
-    if not (host := pick(draw, service.orders.keys() & service.find_hosts(REAL))):
-        return None
-    site.order(service, host, "resume")
-    del service.orders[host]
-    return Step(f"resume {host}")
+    """Now and then, an operator tries a server that only a tag or a host keeps out."""
+    hosts = service.find_hosts(REAL)
+    ordered = {each.target[1] for each in site.orders.find_own(service)}.intersection(hosts)
+    out = [host for host in hosts if site.orders.is_out(service, (REAL, host))]
+    host = pick(draw, out if draw.random() < 0.1 else ordered)
+    return host and resume_own(draw, site, service, host)
 
 
-def resume_all(_draw, site, service):
-    """This also reaches a sorry server that has lost the tag by which it was drained."""
-    site.order(service, None, "resume")
-    service.orders.clear()
-    return Step("resume all servers")
+def resume_all(draw, site, service):
+    return resume_own(draw, site, service, None)
 
 
 def stop_server(draw, site, service):
     """The server need not be configured, so a later commit may add a dead one."""
     if not (host := pick(draw, {host for _, host in service.candidates
-                                if site.is_running(service, host)})):
+                                if site.is_running(service, host)}
+                         - site.orders.find_forced_up(service))):
         return None
     site.set_server(service, host, False)
     return Step(f"stop {host}", cuts=[host])
@@ -240,7 +299,8 @@ def set_rejecting(site, service, hosts):
 
 def break_checks(draw, site, service):
     """The servers go on working, as after a change of the check's password."""
-    if service.rejecting or not (host := pick(draw, service.find_hosts(REAL))):
+    if (service.rejecting or site.orders.find_forced_up(service)
+            or not (host := pick(draw, service.find_hosts(REAL)))):
         return None
     is_for_all = draw.random() < 0.7
     set_rejecting(site, service, HOSTS if is_for_all else [host])
@@ -256,121 +316,89 @@ def mend_checks(_draw, site, service):
     return Step("mend the checks", [service] if service.settings.floor else [], needs_floor=True)
 
 
-SERVICE_STEPS = {commit: 22, drain: 6, drain_all: 0.5, force_down: 1, override_weight: 2,
-                 resume: 14, resume_all: 1, stop_server: 7, start_server: 9, break_checks: 4,
-                 mend_checks: 12}
+SERVICE_STEPS = {commit: 22, drain: 6, drain_all: 0.5, force_down: 1.5, force_up: 2,
+                 override_weight: 3, resume: 14, resume_all: 1, stop_server: 7, start_server: 9,
+                 break_checks: 4, mend_checks: 12}
 
 
 # -- Steps of the whole node -----------------------------------------------------------------------
 
-def drain_host(draw, site):
-    hosts = {host for service in site.services for host in service.find_real_hosts()}
-    if not (host := pick(draw, hosts - site.drained_hosts)):
+def find_reached(site, target):
+    """The virtual servers in which a tag or a host has a server now."""
+    return [service for service in site.services
+            if any(reaches(target, service, key) for key in service.settings.entries)]
+
+
+def is_foreign(site, target):
+    return any(service.name in FOREIGN for service in find_reached(site, target))
+
+
+def draw_order(draw, site, targets):
+    """A user and a target. The team prefers a target that only its own virtual servers have."""
+    user = draw.choice((*OPERATORS, TEAM))
+    if user == TEAM:
+        targets = [each for each in targets if find_reached(site, each)]
+        own = [each for each in targets if not is_foreign(site, each)]
+        targets = own if own and draw.random() < 0.8 else targets
+    return user, pick(draw, targets)
+
+
+def give_to_set(draw, site, targets, kind):
+    """Give a drain or a weight to one of some tags or hosts."""
+    user, target = draw_order(draw, site, targets)
+    if not target:
         return None
-    step, is_done = try_drain(draw, f"drain-host {host}", [host], site.services,
-                              lambda force: site.order_host(host, "drain-host", force))
-    if is_done:
-        site.drained_hosts.add(host)
-        for service in site.services:  # The host's drain replaces this order.
-            if service.orders.get(host) == "override-weight":
-                del service.orders[host]
-    return step
-
-
-def resume_host(draw, site):
-    if not (host := pick(draw, site.drained_hosts)):
-        return None
-    site.order_host(host, "resume-host")
-    site.drained_hosts.remove(host)
-    return Step(f"resume-host {host}")
-
-
-def note_orders(site, find_hosts, action):
-    """Note an action on some hosts of each virtual server. Without an action, note a resume."""
-    for service in site.services:
-        for host in find_hosts(service):
-            if action and (REAL, host) in service.settings.entries:
-                service.orders[host] = action
-            else:
-                service.orders.pop(host, None)
-
-
-def find_tags(site):
-    return {tag for tag in TAGS if any(service.find_tagged(tag) for service in site.services)}
-
-
-def drain_tag(draw, site):
-    if not (tag := pick(draw, find_tags(site))):
-        return None
-    step, is_done = try_drain(draw, f"drain-tag {tag}", None, site.services,
-                              lambda force: site.order_tag(tag, "drain-tag", force))
-    if is_done:
-        step.drains = tag
-        step.spares = [service for service in site.services if not service.find_tagged(tag)]
-        site.ordered_tags.add(tag)
-        note_orders(site, lambda service: service.find_tagged(tag), "drain")
-    return step
-
-
-def override_weight_tag(draw, site):
-    if not (tag := pick(draw, find_tags(site))):
-        return None
-    weight = draw.choice((0, 1, 3))
-    site.order_tag(tag, "override-weight-tag", f"<weight>{weight}</weight>")
-    site.ordered_tags.add(tag)
-    note_orders(site, lambda service: service.find_tagged(tag) - site.drained_hosts,
-                "override-weight")
-    return Step(f"override-weight-tag {weight} of {tag}")
-
-
-def resume_tag(draw, site):
-    if not (tag := pick(draw, site.ordered_tags & find_tags(site))):
-        return None
-    site.order_tag(tag, "resume-tag")
-    site.ordered_tags.remove(tag)
-    note_orders(site, lambda service: service.find_tagged(tag), None)
-    return Step(f"resume-tag {tag}")
-
-
-def find_foreign(site):
-    return [service for service in site.services if service.name in FOREIGN]
-
-
-def drain_host_as_team(draw, site):
-    """The team prefers a host that only its own virtual servers have now."""
-    hosts = {host for service in site.services for host in service.find_real_hosts()}
-    own = hosts - {host for service in find_foreign(site) for _, host in service.settings.entries}
-    if not (host := pick(draw, own if own and draw.random() < 0.7 else hosts)):
-        return None
-    text = f"drain-host {host} by the team"
+    weight = draw.choice(WEIGHTS) if kind == WEIGHT else None
+    text = f"{user}: {kind}-{' '.join(target)}" + f" {weight}" * (kind == WEIGHT)
     try:
-        step, is_done = try_drain(draw, text, [host], site.services,
-                                  lambda force: site.order_as_team(host, "drain-host", force))
+        if kind == WEIGHT:
+            site.order_set(user, target, kind, f"<weight>{weight}</weight>")
+            step, is_done = Step(text), True
+        else:
+            step, is_done = try_drain(draw, text, [target[1]] if target[0] == HOST else None,
+                                      site.services,
+                                      lambda force: site.order_set(user, target, kind, force))
     except RpcError as error:
-        if error.tag != "access-denied" or host in own:
+        if error.tag != "access-denied" or user != TEAM or not is_foreign(site, target):
             raise
         return Step(f"{text} (denied)", site.services, spares=site.services)
     if is_done:
-        step.spares = find_foreign(site)
-        site.team_hosts.add(host)
-        note_orders(site, lambda _: [host], "drain-host")
+        reached = [each for each in find_reached(site, target)
+                   if user != TEAM or each.name not in FOREIGN]
+        step.spares = [each for each in site.services if each not in reached]
+        for scope in [each.name for each in reached] if user == TEAM else [EVERYWHERE]:
+            site.orders.give(Said(user, kind, target, scope, weight))
     return step
 
 
-def resume_host_as_team(draw, site):
-    """The team also tries the hosts that the operator has drained."""
-    if not (host := pick(draw, site.team_hosts | site.drained_hosts)):
+def drain_host(draw, site):
+    return give_to_set(draw, site, {(HOST, host) for service in site.services
+                                    for host in service.find_real_hosts()}, DRAIN)
+
+
+def drain_tag(draw, site):
+    """An operator may drain a tag before any server has it."""
+    return give_to_set(draw, site, [(TAG, tag) for tag in TAGS], DRAIN)
+
+
+def override_weight_tag(draw, site):
+    return give_to_set(draw, site, [(TAG, tag) for tag in TAGS if find_reached(site, (TAG, tag))],
+                       WEIGHT)
+
+
+def resume_set(draw, site):
+    """Anybody tries to end anybody's orders on a tag or a host."""
+    if not (target := pick(draw, {each.target for each in site.orders.said
+                                  if each.target[0] != SERVER})):
         return None
-    text = f"resume-host {host} by the team"
-    site.team_hosts.discard(host)
-    try:
-        site.order_as_team(host, "resume-host")
-    except RpcError as error:
-        if error.tag not in ("access-denied", "data-missing"):
-            raise
-        return Step(f"{text} ({error.tag})", site.services, spares=site.services)
-    note_orders(site, lambda each: [host] if each.orders.get(host) == "drain-host" else [], None)
-    return Step(text, spares=find_foreign(site))
+    user = draw.choice((*OPERATORS, *OPERATORS, TEAM))
+    orders = site.orders.find_resumed(target, by_team=user == TEAM)
+    step = try_resume(site, f"{user}: resume-{' '.join(target)}", orders,
+                      lambda: site.order_set(user, target, "resume"),
+                      may_be_denied=user == TEAM and (not orders or is_foreign(site, target)))
+    if user == TEAM:
+        step.spares = step.spares or [each for each in site.services if each.name in FOREIGN]
+    return step
 
 
 def restart_agent(_draw, site):
@@ -378,8 +406,8 @@ def restart_agent(_draw, site):
     return Step("restart the agent", site.services)
 
 
-NODE_STEPS = {drain_host: 3, resume_host: 8, drain_tag: 4, override_weight_tag: 1.5, resume_tag: 10,
-              drain_host_as_team: 2, resume_host_as_team: 2, restart_agent: 1.5}
+NODE_STEPS = {drain_host: 5, drain_tag: 5, override_weight_tag: 4, resume_set: 16,
+              restart_agent: 1.5}
 
 
 def take_step(table, draw, *arguments):

@@ -1,8 +1,9 @@
 """Random commits, orders and failures of servers on real IPVS, under clients with open connections.
 
 A round takes one step in each virtual server, or one step of the whole node. It then waits until
-the agent has followed, and judges the laws of at_random_laws.py. A seed repeats its steps as long
-as the agent refuses the same ones. To play other seeds, or more rounds:
+the agent has followed, and judges the laws of at_random_laws.py. Two operators and a team give the
+orders, and end each other's. A seed repeats its steps as long as the agent refuses the same ones.
+To play other seeds, or more rounds:
 
     NORIA_SEED=7,8,9 NORIA_ROUNDS=100 tools/lab -- /usr/bin/python3 -m pytest -s FILE
 """
@@ -50,18 +51,20 @@ class Play:
         for observer in self.observers.values():
             observer.close()
 
-    def judge_state(self, drain_limit):
+    def judge_state(self, is_last):
         self.site.servers.serve()
         for name, shown in self.site.read().items():
             self.observers[name].shown = shown
         observers = self.observers.values()
+        drain_limit = 0 if is_last else UDP_DRAIN
         if found := [each for observer in observers
                      for each in (*observer.judge_checks(), *observer.judge_drains(drain_limit))]:
             return found
-        verdict = Verdict(self.site.session)
+        verdict, weights = Verdict(self.site.session), self.site.read_kernel()
         for observer in observers:
             observer.look()
-            found += [*observer.judge_status(verdict), *observer.judge_answers()]
+            found += [*observer.judge_status(verdict), *observer.judge_answers(),
+                      *observer.judge_list(weights.get(observer.service.port, {}), not is_last)]
         # The laws have matched the conditions of each virtual server with its answers.
         is_critical = any(each.status == "critical" and "virtual-server[" in (each.resource or "")
                           for each in verdict.conditions)
@@ -69,12 +72,12 @@ class Play:
             found.append(Breach("status", "", repr(verdict)))
         return found
 
-    def settle(self, drain_limit=UDP_DRAIN):
+    def settle(self, is_last=False):
         """Wait until the laws of a state hold. Returns the breaches that last."""
         found = []
 
         def is_lawful():
-            found[:] = self.judge_state(drain_limit)
+            found[:] = self.judge_state(is_last)
             return not found
         try:
             wait_for(is_lawful, "the laws", self.patience)
@@ -139,8 +142,8 @@ def test_servers_at_random(site, seed, rounds):
     with contextlib.closing(Play(site, seed)) as play:
         for number in range(last + 1):
             found = play.play_round(number)
-            if number == last:  # The drains of UDP servers must end, too.
-                found = found or play.settle(drain_limit=0)
+            if number == last:  # The drains of UDP servers and the slow starts must end, too.
+                found = found or play.settle(is_last=True)
             if found:
                 pytest.fail(f"NORIA_SEED={seed} NORIA_ROUNDS={number}\n"
                             + "\n".join(map(play.describe, found)), pytrace=False)
