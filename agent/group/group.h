@@ -174,6 +174,9 @@ bool group_member_holds(struct group *group, uint32_t member, enum group_role ro
 /** Return the version that another member has recently reported, or NULL. Borrowed. */
 const char *group_member_version(struct group *group, uint32_t member);
 
+/** Likewise, return the last version that it has reported since this agent's start. */
+const char *group_member_last_version(struct group *group, uint32_t member);
+
 /** What the members' summaries say about a VRRP master that no member claims to be. */
 struct group_master {
     bool heard; /**< A member is its backup. */

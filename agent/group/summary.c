@@ -268,6 +268,12 @@ const char *group_member_version(struct group *group, uint32_t member)
     return peer ? json_string_value(json_object_get(group_summary_of(peer), "version")) : NULL;
 }
 
+const char *group_member_last_version(struct group *group, uint32_t member)
+{
+    const struct group_peer *peer = group_peer(group, member);
+    return peer ? json_string_value(json_object_get(peer->summary, "version")) : nullptr;
+}
+
 enum outcome group_check_versions(const struct group *group, struct error *err)
 {
     for (const struct group_peer *peer = group->peers; peer < group->peers + group->peer_count;

@@ -8,7 +8,6 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
-#include "agent/steering/effects.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/judge.h"
 #include "agent/steering/mib/notifications.h"
@@ -121,7 +120,6 @@ const struct backend_ops steering_backend = {
     .notifications = steering_notifications,
     .mail_topics = topics,
     .conditions = &steering_conditions,
-    .preview = &steering_preview,
     .start = backend_start_at_once,
     /* It learns of changes at the end of a transaction (steering_transaction_ended()). */
     .prepare = serving_prepare,

@@ -79,6 +79,11 @@ void cover_read(const struct steering *steering, struct steering_key key,
             add_selected(table, STEERING_OF_TAG, lyd_get_value(tag), key.virtual_server, cover);
 }
 
+bool cover_has_orders(const struct steering *steering)
+{
+    return steering->table.ordered || steering->table.wide.count || steering->table.teams.count;
+}
+
 struct order_in_force cover_decide(const struct cover *cover)
 {
     return order_in_force(cover->orders, cover->count);

@@ -32,6 +32,9 @@ struct cover {
 void cover_read(const struct steering *steering, struct steering_key key,
                 const struct lyd_node *node, struct cover *cover);
 
+/** Return whether this node has any order at all. Core thread. */
+[[nodiscard]] bool cover_has_orders(const struct steering *steering);
+
 /** Return order_in_force() of a cover. */
 [[nodiscard]] struct order_in_force cover_decide(const struct cover *cover);
 

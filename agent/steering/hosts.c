@@ -77,7 +77,7 @@ struct host_progress hosts_progress(const struct steering *steering,
     return progress;
 }
 
-json_t *hosts_list_draining(const struct steering *steering)
+json_t *hosts_list_draining(const struct steering *steering, json_t *cut)
 {
     json_t *hosts = json_object();
     for (const struct steering_selector *host = nullptr;
@@ -85,6 +85,8 @@ json_t *hosts_list_draining(const struct steering *steering)
         const struct drain_progress own = look_at(steering, host->word).sum;
         if (!own.drained)
             json_object_set_new(hosts, host->word, json_integer(own.connections));
+        if (host->cut)
+            json_object_set_new(cut, host->word, json_integer(own.cut + host->cut));
     }
     return hosts;
 }

@@ -337,8 +337,9 @@ void hosts_check(struct steering *steering);
 /**
  * Return a JSON object of the hosts that still drain on this node, with their connections. Return
  * NULL if out of memory.
+ * @param[out] cut Gets the cut connections of each host that has lost some on a deleted server.
  */
-json_t *hosts_list_draining(const struct steering *steering);
+json_t *hosts_list_draining(const struct steering *steering, json_t *cut);
 
 /** Add the state of all host drains to the YANG container host-orders. Any thread. */
 void hosts_read(struct steering *steering, struct lyd_node *node);

@@ -1,5 +1,7 @@
 #include "agent/steering/order_in_force.h"
 
+#include "base/array.h"
+
 /* The server's own order counts first. The compute pool only stands in for operators. */
 static int rank_of(const struct steering_order *order)
 {
@@ -12,6 +14,9 @@ static bool counts_before(const struct steering_order *one, const struct steerin
 {
     if (rank_of(one) != rank_of(other))
         return rank_of(one) > rank_of(other);
+    /* No operator's drain cuts the connections that another one has promised to keep. */
+    if (one->kind == STEERING_ORDER_DRAIN && one->until != other->until)
+        return !one->until || (other->until && one->until > other->until);
     return one->since > other->since;
 }
 
@@ -20,6 +25,8 @@ static bool overrules(const struct steering_order *up, const struct steering_ord
 {
     if (!up || up->source != STEERING_OF_SERVER)
         return false;
+    if (order->source == STEERING_OF_POOL)
+        return true;
     return order->source == STEERING_OF_SETTING ? !up->precedes_setting : up->since > order->since;
 }
 
@@ -51,7 +58,7 @@ struct order_in_force order_in_force(const struct steering_order *const *orders,
         choose(orders, count, STEERING_ORDER_DOWN, found.up),
         choose(orders, count, STEERING_ORDER_DRAIN, found.up), found.removal, found.up,
         found.weight};
-    for (size_t i = 0; !found.order && i < sizeof(ranked) / sizeof(*ranked); i++)
+    for (size_t i = 0; !found.order && i < COUNT(ranked); i++)
         found.order = ranked[i];
     return found;
 }

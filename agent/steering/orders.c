@@ -174,7 +174,8 @@ static void enter(struct steering *steering, const struct steering_target *targe
 
 /*
  * Release 0.8.0 had one order for each server, in the file "orders". That could be a copy of the
- * setting or of the host's drain, or a removal. Take over its progress, and the removal.
+ * setting or of the host's drain, a removal, or the compute pool's order. Take over its progress,
+ * and move the last two to their own places.
  * @return Whether the line is an operator's order for this server, and so stays in that file.
  */
 static bool migrate(struct steering *steering, const struct steering_key *key,
@@ -182,10 +183,15 @@ static bool migrate(struct steering *steering, const struct steering_key *key,
 {
     if (drains_keeps(&order))
         drains_recall(steering, key, &order);
-    if (order.kind != STEERING_ORDER_LEAVE)
-        return !(general->marks & (CONFIGURED | HOST));
+    if (general->marks & (CONFIGURED | HOST))
+        return false;
     struct steering_target target = target_of_key(key);
-    target.source = STEERING_OF_REMOVAL;
+    if (order.kind == STEERING_ORDER_LEAVE)
+        target.source = STEERING_OF_REMOVAL;
+    else if (!strcmp(order.owner, STEERING_POOL_OWNER))
+        target.source = STEERING_OF_POOL;
+    else
+        return true;
     orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, general, nullptr,
                nullptr);
     return false;
@@ -360,10 +366,6 @@ void steering_set_order(struct agent *agent, const struct steering_key *key,
     if (order->kind == STEERING_ORDER_LEAVE)
         record->unconfirmed = steering_is_unconfirmed(steering);
     struct steering_target target = target_of_key(key);
-    /* Release 0.8.0 has stored the pool's order as if it were an operator's. */
-    if (order->source == STEERING_OF_POOL && record->own[SLOT_SERVICE] &&
-        !strcmp(record->own[SLOT_SERVICE]->owner, order->owner))
-        steering_drop_order(steering, &target, false);
     target.source = order->source;
     const struct order general = steering_general_order(ORDER_ON_MORE, order);
     orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, &general, done, arg);

@@ -144,7 +144,7 @@ json_t *progress_turn(struct steering *steering)
     if (list_reals(steering, reals, cut) || hosts_next_drain(steering, NULL))
         uv_timer_start(steering->look, on_timer, LOOK_MS, 0);
     json_t *report = json_pack("{so so so sI so}", "cut", cut, keys[ORDER_ON_REAL], reals,
-                               keys[ORDER_ON_HOST], hosts_list_draining(steering), "question",
+                               keys[ORDER_ON_HOST], hosts_list_draining(steering, cut), "question",
                                (json_int_t)progress->question, "answers", list_answers(progress));
     const bool same = json_equal(report, progress->sent);
     json_decref(progress->sent);

@@ -266,11 +266,31 @@ static size_t count_covered(const struct giving *giving)
     return count;
 }
 
+/* The orders of servers and teams are stored under the name of their virtual server. */
+static enum outcome refuse_if_renamed(struct giving *giving)
+{
+    const struct agent *agent = giving->steering->agent;
+    const struct snapshot *now = steering_typed(agent);
+    if (now == giving->call->running || (giving->is_wide && !giving->ends_teams))
+        return DONE;
+    for (size_t i = 0; i < giving->selection.count; i++) {
+        const char *name = leaf_value(lyd_parent(giving->selection.servers[i]), "name");
+        if (!lookup_node(agent->schema, now, STEERING_SERVERS, name))
+            return refuse(&giving->call->error, TAG_DATA_MISSING, nullptr,
+                          "The virtual server %s was renamed or deleted meanwhile. Nothing was "
+                          "resumed.",
+                          name);
+    }
+    return DONE;
+}
+
 void resume_go_on(struct giving *giving)
 {
     keep_unchanged(giving);
     giving->count = count_covered(giving);
-    const enum outcome outcome = refuse_if_useless(giving);
+    enum outcome outcome = refuse_if_renamed(giving);
+    if (outcome == DONE)
+        outcome = refuse_if_useless(giving);
     if (outcome == DONE)
         giving_store(giving);
     else

@@ -502,7 +502,7 @@ void shared_orders_impose(struct steering *steering, enum order_scope scope, con
 
 bool shared_orders_is_older(struct group *group, uint32_t member)
 {
-    const char *version = group_member_version(group, member);
+    const char *version = group_member_last_version(group, member);
     return version && strverscmp(version, "0.9.0") < 0;
 }
 

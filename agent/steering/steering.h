@@ -173,6 +173,9 @@ struct steering_order {
     uint64_t due;   /**< `until` on the clock of uv_hrtime(), or 0 if there is no deadline. */
 };
 
+/** The owner of each order of STEERING_OF_POOL. */
+#define STEERING_POOL_OWNER "compute-pool"
+
 /** The seconds for which a removed server keeps its connections, without graceful-removal. */
 #define STEERING_LEAVE_SECONDS 300
 

@@ -137,8 +137,7 @@ static void end_resumed(struct giving *giving, const struct lyd_node *node)
         node ? xformat("No order keeps %s port %s of %s out: somebody has taken the order back.",
                        leaf_value(node, "address"), leaf_value(node, "port"),
                        leaf_value(lyd_parent(node), "name"))
-             : xstrdup("The drain has ended: its servers are gone, or somebody has taken the order "
-                       "back.");
+             : xstrdup("The drain has ended: somebody has taken the order back.");
     end_refused(giving, "resumed", text);
 }
 
@@ -175,7 +174,11 @@ static void look_at_drain(uv_timer_t *timer)
         count_server(steering, now.servers[i], &tally);
     if (host) /* That also has the host's jobs, and its deleted servers. */
         tally.progress = hosts_progress(steering, host);
-    if (tally.returned || (!now.count && !host)) {
+    if (!now.count && target->source != STEERING_OF_HOST) {
+        giving_end(giving, refuse(&giving->call->error, TAG_DATA_MISSING, nullptr,
+                                  "A commit has taken these servers away. They may still have "
+                                  "connections: see 'noria servers'."));
+    } else if (tally.returned || (!now.count && !host)) {
         end_resumed(giving, tally.returned);
     } else if (tally.progress.sum.drained) {
         end_drained(giving, &tally);

@@ -14,7 +14,6 @@
 #include "backends/compute/compute.h"
 #include "base/clock.h"
 
-#define OWNER "compute-pool"
 #define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /*
@@ -25,7 +24,7 @@
 static struct steering_order order_for(const struct compute_node *node)
 {
     struct steering_order order = {
-        .source = STEERING_OF_POOL, .since = clock_now(), .owner = OWNER};
+        .source = STEERING_OF_POOL, .since = clock_now(), .owner = STEERING_POOL_OWNER};
     if (node && compute_node_serves(node)) {
         order.kind = STEERING_ORDER_WEIGHT;
         order.weight = (int32_t)(node->cpus < 65535 ? node->cpus : 65535);

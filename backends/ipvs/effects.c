@@ -10,6 +10,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/preview/addresses.h"
 #include "backends/ipvs/director/steered.h"
+#include "backends/ipvs/effects_orders.h"
 #include "backends/ipvs/effects_servers.h"
 #include "backends/ipvs/model/group.h"
 #include "backends/ipvs/model/ports.h"
@@ -289,8 +290,11 @@ static void review(struct preview *preview, const struct snapshot *snapshot,
                     leaf_value(server, "name"), scheduler);
 }
 
-static const struct preview_part services = {
-    .path = SERVERS, .compare = compare, .review = review, .is_uniform = true};
+static const struct preview_part services = {.path = SERVERS,
+                                             .compare = compare,
+                                             .review = review,
+                                             .is_uniform = true,
+                                             .next = &ipvs_order_effects};
 
 const struct preview_part ipvs_effects = {
     .path = SERVERS, .compare = compare_bindings, .next = &services};

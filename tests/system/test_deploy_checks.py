@@ -7,6 +7,7 @@ import pytest
 from deploy import expect, read, run, sorry, tags
 from health import QUICK, Listener, check, checked
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
+from kit.steering import action_on
 from netconf import RpcError, stays, wait_for
 from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 from verdict import Verdict, wait_until_well
@@ -146,6 +147,20 @@ def test_resume_waits_for_the_checks(daemon, session, target):
         patched.open()
         waiting.result()
     assert not read(session, "order/kind") and read(session, STATE)[name(patched)] == "up"
+
+
+@own_daemon
+def test_a_rename_during_the_wait_fails_the_resume(daemon, session):
+    patched, _ = listeners = start(2)
+    serve(session, listeners)
+    run(daemon, f"drain web {patched.address}")
+    stop(session, patched)
+    session.request(action_on("resume", patched.address, "<wait>60</wait>", patched.port))
+    run(daemon, "rename virtual-server web shop")
+    run(daemon, "commit")
+    with pytest.raises(RpcError, match="renamed"):
+        session.reply()
+    assert read(session, "order/kind") == {f"shop {patched.address}": "drain"}
 
 
 @own_daemon

@@ -17,6 +17,7 @@ SITE = servers(
            + sorry(real("10.0.0.9", 80, tags("blue"))), "192.0.2.1", 80)
     + server("six", real("2001:db8::1", 80, tags("blue", "one"))
              + real("2001:db8::2", 80, tags("green")), "2001:db8:1::1", 80))
+RENAME = "rename virtual-server web shop"
 BLUE = ("web 10.0.0.1", "web 10.0.0.9", "six 2001:db8::1")
 
 
@@ -123,7 +124,7 @@ def test_only_a_later_force_up_of_the_server_overrules_a_tag(daemon, session):
 
 def test_a_sorry_server_follows_its_tag(daemon, session):
     run(daemon, "drain --tag blue")
-    for line in ("rename virtual-server web shop", "commit"):
+    for line in (RENAME, "commit"):
         run(daemon, line)
     assert read(session, KIND)["shop 10.0.0.9"] == "drain"
     assert any("sorry-server[address='10.0.0.9']" in condition.resource
@@ -148,14 +149,18 @@ def test_the_preview_names_who_stays_out_and_who_escapes(daemon):
     said = effects(daemon, f"set {web} 10.0.0.3:80 tag one", f"set {web} 10.0.0.4:80")
     assert "10.0.0.3 port 80 will get no clients, because of the drain of the tag one" in said
     assert "Loss" not in said and "10.0.0.4" not in said and "10.0.0.1" not in said
+    untag = f"delete {web} 10.0.0.1:80 tag one"
     assert "Loss: Virtual server web: 10.0.0.1 port 80 will get clients, since it escapes the " \
-           "drain of the tag one from root (old)" in effects(daemon, f"delete {web} 10.0.0.1:80 tag one")
+           "drain of the tag one from root (old)" in effects(daemon, untag)
+    assert "escapes" in effects(daemon, untag, RENAME)
     assert "no real server that works" in effects(daemon, f"set {web} 10.0.0.2:80 tag one")
     run(daemon, "resume --tag one")
     run(daemon, "drain web 10.0.0.1")
     renumber = (f"delete {web} 10.0.0.1:80", f"set {web} 10.0.0.1:8080 tag blue")
-    assert "Loss: Virtual server web: 10.0.0.1 port 8080 will get clients" in effects(daemon, *renumber)
+    assert "Loss: Virtual server web: 10.0.0.1 port 8080 will get" in effects(daemon, *renumber)
+    assert "Loss: Virtual server shop: 10.0.0.1 port 8080" in effects(daemon, *renumber, RENAME)
     assert "Loss" not in effects(daemon, *renumber, f"set {web} 10.0.0.1:8080 tag green")
+    assert "10.0.0.1" not in effects(daemon, RENAME)
 
 
 def test_a_tag_reaches_all_members(tmp_path):

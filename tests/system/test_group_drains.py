@@ -112,6 +112,19 @@ def test_group_drain_waits_for_a_standby_that_serves_another_address(site):
     alpha.do("configure", text="delete virtual-server own\ncommit\n")
 
 
+def test_group_drain_of_a_host_counts_what_it_cuts_on_a_deleted_server(site):
+    alpha, _ = site.directors
+    held, = site.connect(1, SHARED)
+    alpha.do("drain", "--host", REAL, "--timeout", "5s")
+    alpha.commit(f"delete virtual-server web real-server {REAL}:80")
+    wait_for(lambda: progress(alpha, host=True)[0], "the time limit")
+    hosts = alpha.read('<host-orders xmlns="urn:noria:yang:noria-operations"/>')
+    held.close()
+    alpha.commit(f"set virtual-server web real-server {REAL}:80")
+    alpha.do("resume", "--host", REAL)
+    assert hosts.findtext("*/host/connections-cut") == "1"
+
+
 def test_group_drain_waits_for_an_unheard_member_only_while_that_serves(site):
     alpha, bravo = site.directors
     site.connect(1, SHARED)

@@ -104,7 +104,8 @@ def test_the_end_of_a_hosts_drain_is_told(daemon, session):
 
 def test_what_is_wrong_with_an_order_for_a_host_is_told(session):
     for call, address, tag in ((drain, "10.9.9.9", "data-missing"),
-                               (resume, "10.9.9.9", "data-missing"), (drain, "web", "invalid-value")):
+                               (resume, "10.9.9.9", "data-missing"),
+                               (drain, "web", "invalid-value")):
         with pytest.raises(RpcError) as refused:
             call(session, address)
         assert refused.value.tag == tag

@@ -115,7 +115,7 @@ def test_maintenance_by_configuration(daemon):
             "kind": "force-down", "owner": "ann", "reason": "disk", "configured": "true"}
         with pytest.raises(RpcError) as error:
             act(session, "resume", "10.0.0.1")
-        assert "'noria delete virtual-server web real-server 10.0.0.1 80 maintenance'" in str(error.value)
+        assert "delete virtual-server web real-server 10.0.0.1 80 maintenance" in str(error.value)
     daemon.stop()
     daemon.start()
     with daemon.session() as session:

@@ -13,6 +13,8 @@ constexpr size_t ORDERS_MAX = 4;
 /* An order: what it says, on which target, and when it was given. */
 #define GIVEN(KIND, SOURCE, TIME)                                                                  \
     {.kind = STEERING_ORDER_##KIND, .source = STEERING_OF_##SOURCE, .since = (TIME)}
+#define DRAIN_UNTIL(SOURCE, TIME, END)                                                             \
+    {.kind = STEERING_ORDER_DRAIN, .source = STEERING_OF_##SOURCE, .since = (TIME), .until = (END)}
 #define SETTING(KIND) GIVEN(KIND, SETTING, 0)
 #define REMOVAL(TIME) GIVEN(LEAVE, REMOVAL, TIME)
 #define UP_BEFORE_SETTING {.kind = STEERING_ORDER_UP, .since = 1, .precedes_setting = true}
@@ -43,7 +45,15 @@ static const struct row {
      {GIVEN(DRAIN, SERVER, 1), GIVEN(DRAIN, HOST, 2)},
      FIRST,
      NONE},
-    {"of other drains, the newest counts",
+    {"of other drains, the one that keeps connections longest counts",
+     {DRAIN_UNTIL(TAG, 1, 9), DRAIN_UNTIL(HOST, 2, 5)},
+     FIRST,
+     NONE},
+    {"which may be one without a time limit",
+     {SETTING(DRAIN), DRAIN_UNTIL(HOST, 2, 5)},
+     FIRST,
+     NONE},
+    {"and else the newest",
      {GIVEN(DRAIN, TAG, 1), GIVEN(DRAIN, MEMBER, 3), GIVEN(DRAIN, HOST, 2)},
      SECOND,
      NONE},
@@ -61,7 +71,14 @@ static const struct row {
      {GIVEN(DRAIN, MEMBER, 1), GIVEN(UP, SERVER, 2)},
      SECOND,
      NONE},
-    {"an earlier force-up does not", {GIVEN(UP, SERVER, 1), GIVEN(DRAIN, HOST, 2)}, SECOND, NONE},
+    {"any force-up overrules the compute pool",
+     {GIVEN(UP, SERVER, 1), GIVEN(DRAIN, POOL, 2)},
+     FIRST,
+     NONE},
+    {"an earlier force-up overrules no operator",
+     {GIVEN(UP, SERVER, 1), GIVEN(DRAIN, HOST, 2)},
+     SECOND,
+     NONE},
     {"nor does one of the same moment",
      {GIVEN(UP, SERVER, 1), GIVEN(DRAIN, HOST, 1)},
      SECOND,
@@ -113,6 +130,11 @@ static const struct row {
     {"the server's own weight", {GIVEN(WEIGHT, SERVER, 1), GIVEN(WEIGHT, TAG, 2)}, FIRST, FIRST},
     {"the newest weight of two tags",
      {GIVEN(WEIGHT, TAG, 1), GIVEN(WEIGHT, TAG, 2)},
+     SECOND,
+     SECOND},
+    {"even if the older one lasts longer",
+     {GIVEN(WEIGHT, TAG, 1),
+      {.kind = STEERING_ORDER_WEIGHT, .source = STEERING_OF_TAG, .since = 2, .until = 3}},
      SECOND,
      SECOND},
     {"an operator's weight before the compute pool's",

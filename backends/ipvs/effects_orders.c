@@ -1,13 +1,16 @@
-#include "agent/steering/effects.h"
+#include "backends/ipvs/effects_orders.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "agent/datastore/edit.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/cover.h"
-#include "agent/steering/internal.h"
+#include "agent/transaction/renames.h"
 #include "base/array.h"
 #include "base/text.h"
+
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 
 /* What the orders do to a server in one configuration. */
 struct fate {
@@ -25,14 +28,17 @@ static bool is_enabled(const struct lyd_node *node)
     return node && !leaf_is(node, "enabled", "false");
 }
 
-static struct fate read_fate(const struct preview *preview, const struct lyd_node *node)
+/* The orders of a virtual server stay under its old name until the commit has renamed it. */
+static struct fate read_fate(const struct preview *preview, struct preview_change change,
+                             const struct lyd_node *node)
 {
+    const char *name = leaf_value(change.before ? change.before : change.after, "name");
     CLEANUP(cover_clear) struct cover cover = {0};
     CLEANUP(text_free) struct text cause = {0};
     struct fate fate = {0};
     if (!is_enabled(node))
         return fate;
-    cover_read(preview->agent->steering, steering_order_key(node), node, &cover);
+    cover_read(preview->agent->steering, steering_key_of(node, name), node, &cover);
     const struct steering_order *up = cover_decide(&cover).up;
     for (size_t i = 0; i < cover.count && !fate.cause; i++) {
         const struct steering_order *order = cover.orders[i];
@@ -82,7 +88,7 @@ static void find_departures(const struct preview *preview, struct preview_change
     CHILDREN(change.before, "real-server", real) {
         if (is_enabled(edit_twin(real, change.after)))
             continue;
-        const struct fate fate = read_fate(preview, real);
+        const struct fate fate = read_fate(preview, change, real);
         if (!fate.cause)
             continue;
         json_object_set_new(found->by_address, leaf_value(real, "address"),
@@ -109,8 +115,8 @@ static void check_server(struct preview *preview, struct preview_change change,
                          const struct lyd_node *node, const struct departures *departures)
 {
     const struct lyd_node *old = change.before ? edit_twin(node, change.before) : nullptr;
-    CLEANUP(fate_clear) struct fate before = read_fate(preview, old);
-    CLEANUP(fate_clear) struct fate after = read_fate(preview, node);
+    CLEANUP(fate_clear) struct fate before = read_fate(preview, change, old);
+    CLEANUP(fate_clear) struct fate after = read_fate(preview, change, node);
     const char *name = leaf_value(change.after, "name"), *address = leaf_value(node, "address");
     if (after.cause && !before.cause)
         preview_add(preview, EFFECT_OTHER, false, node,
@@ -124,24 +130,50 @@ static void check_server(struct preview *preview, struct preview_change change,
         check_new_port(preview, node, departures);
 }
 
+/* Return an object that maps the new name of each renamed virtual server to its old name. */
+static json_t *list_renames(const struct preview *preview)
+{
+    CLEANUP(change_set_free) struct change_set changes = {0}, joined = {0};
+    json_t *renames = json_object();
+    change_set_make(preview->before, preview->after, &changes);
+    renames_join(&changes, &joined);
+    for (const struct change *at = joined.changes; at != joined.changes + joined.count; at++)
+        if (change_is_rename(at) && !strcmp(at->unit->path, SERVERS))
+            json_object_set_new(renames, leaf_value(at->after->node, "name"),
+                                json_string(leaf_value(at->before->node, "name")));
+    return renames;
+}
+
+static void check_virtual_server(struct preview *preview, struct preview_change change)
+{
+    CLEANUP(departures_clear) struct departures departures = {.by_address = json_object()};
+    find_departures(preview, change, &departures);
+    CHILDREN(change.after, "real-server", real)
+        if (is_enabled(real))
+            check_server(preview, change, real, &departures);
+    CHILDREN(change.after, "sorry-server", sorry)
+        check_server(preview, change, sorry, &departures);
+}
+
 static void compare(struct preview *preview, const struct preview_change *changes, size_t count)
 {
-    const struct steering *steering = preview->agent->steering;
-    if (!steering ||
-        !(steering->table.ordered || steering->table.wide.count || steering->table.teams.count))
+    if (!preview->agent->steering || !cover_has_orders(preview->agent->steering))
         return;
+    json_auto_t *renames = list_renames(preview);
     for (size_t i = 0; i < count; i++) {
-        if (!changes[i].after)
+        struct preview_change change = changes[i];
+        if (!change.after)
             continue;
-        CLEANUP(departures_clear) struct departures departures = {.by_address = json_object()};
-        find_departures(preview, changes[i], &departures);
-        CHILDREN(changes[i].after, "real-server", real)
-            if (is_enabled(real))
-                check_server(preview, changes[i], real, &departures);
-        CHILDREN(changes[i].after, "sorry-server", sorry)
-            check_server(preview, changes[i], sorry, &departures);
+        const char *old_name =
+            json_string_value(json_object_get(renames, leaf_value(change.after, "name")));
+        if (old_name)
+            change.before = preview_node(
+                preview, preview->before,
+                lookup_entry(preview->agent->schema, preview->before, SERVERS, old_name),
+                preview->member);
+        check_virtual_server(preview, change);
     }
 }
 
-const struct preview_part steering_preview = {
-    .path = STEERING_SERVERS, .compare = compare, .is_uniform = true};
+const struct preview_part ipvs_order_effects = {
+    .path = SERVERS, .compare = compare, .is_uniform = true};
