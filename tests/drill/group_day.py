@@ -21,7 +21,7 @@ from commits import WAYS
 from group_ledger import ACKNOWLEDGED, REFUSED, TAKEN_BACK, Write
 from group_members import LONGEST_REST, NEED_A_PERSON, Members, Node, read_view
 from group_orders import (CHANGES, KINDS, REMOVE, SHARED_HOST, SHOP, SHOP_HOSTS, SHOP_NAMES,
-                          request, shop_edits)
+                          after_order, request, shop_edits, target_of)
 from group_rights import RIGHTS, SOURCES, toggle
 from group_settings import server_path, unlisted
 from group_site import MemberSite
@@ -219,34 +219,29 @@ class Day(Members, LocalDay):
         need(names)
         return min(names)
 
-    def expect_orders(self, node: Node, hosts: Sequence[str]) -> None:
-        """A step may have changed these hosts' orders. Without faults, its result has to last."""
-        held = read_view(node.member).orders
-        for target in ((name, host) for name in ("web", "shop", "host") for host in hosts):
-            self.orders.pop(target, None)
-            if self.calm:
-                self.orders[target] = held.get(target)
-
     @step(8, node=NODES, host=SHOP_HOSTS, kind=KINDS)
     def order(self, node: Node, host: str, kind: str) -> None:
+        """It changes only its own target. Without faults, its result has to last."""
         need(node.answers)
         self.note(node, f"{kind} {host}")
-        number = len(self.taken)
+        number, target, view = len(self.taken), target_of(kind, host), read_view(node.member)
         reply = call(node.member, request(kind, self.shop_name(node), host, number))
-        there = any(host in path for path in read_view(node.member).settings if "'web'" not in path)
-        if "<rpc-reply" not in reply:
+        there = any(host in path for path in view.settings if "'web'" not in path)
+        orders = view.orders.get(target, frozenset())
+        if "<rpc-reply" in reply:
+            orders = after_order(orders, kind, number)
+        else:
             self.note(node, f"refused: {reply}")
-            if there and not kind.startswith("resume"):  # there may be nothing to resume
+            # A resume may have nothing to end.
+            if there and after_order(orders, kind, number) != orders:
                 raise Failure(STUCK, "order", f"{node.name} refuses an order: {reply}")
-        self.expect_orders(node, SHOP_HOSTS if kind.endswith("-tag") else [host])
-        if self.calm and there and kind in ("drain", "force-down", "force-up", "override-weight"):
-            held = self.orders.get(("shop", host))
-            if not held or (held.kind, held.reason) != (kind, f"step {number}"):
-                raise Failure(HELD, "order", f"after {kind} on {host}, {node.name} has {held}")
+        self.orders.pop(target, None)
+        if self.calm:
+            self.orders[target] = orders
 
     @step(5, node=NODES, host=SHOP_HOSTS, what=CHANGES)
     def change_shop(self, node: Node, host: str, what: str) -> None:
-        """Commits that end an order, replace it, or move it to another name."""
+        """Commits that end a server's own orders, add its setting to them, or rename them."""
         need(node.answers)
         name, terms = self.shop_name(node), ALONE * (not self.calm)
         self.note(node, f"commits the change '{what}' of {name} {host}")
@@ -256,7 +251,13 @@ class Day(Members, LocalDay):
             return
         for edit in shop_edits(what, name, host, len(self.taken)):
             self.send(node, edit, terms)
-        self.expect_orders(node, [host])
+        before = self.orders.pop(("shop", host), None)
+        if self.calm:
+            held = read_view(node.member).orders.get(("shop", host), frozenset())
+            given = () if what.startswith("delete") else held if before is None else before
+            self.orders["shop", host] = frozenset(
+                {order for order in given if order.source == "server"}
+                | {order for order in held if order.source == "setting"})
 
     @contextlib.contextmanager
     def apart(self, node: Node, how: str) -> Iterator[None]:

@@ -4,11 +4,11 @@ import dataclasses
 import sys
 import time
 from pathlib import Path
-from typing import Iterator, Optional
+from typing import Iterator
 
 from checks import SLACK
 from group_ledger import Leaves, Ledger
-from group_orders import ORDERS, Order, Target, orders_of
+from group_orders import ORDERS, Order, Orders, Target, in_force_of, orders_of, uncovered
 from group_rights import rights_of
 from group_settings import Settings, orphans, servers_for, settings_of
 from machines import SOURCE
@@ -21,6 +21,7 @@ from kit.nodes import GROUP, Member  # noqa: E402
 
 STATE = (f'<device-group xmlns="{GROUP}"/><group-sync xmlns="{SYNC}"><status/></group-sync>'
          f'<virtual-servers xmlns="{SERVERS}"/><host-orders xmlns="{ORDERS}"/>'
+         f'<tag-orders xmlns="{ORDERS}"/>'
          '<null xmlns="urn:noria:yang:noria-null"><item/></null>'
          '<alarms xmlns="urn:ietf:params:xml:ns:yang:ietf-alarms"><alarm-list/></alarms>')
 LONGEST_REST = 120  # seconds that a member stays out of a ring that broke again and again
@@ -34,7 +35,9 @@ class View:
     items: dict[str, str]  # in running: the commits' marks, and leaves
     leaves: Leaves  # in running
     engine: Leaves  # what the backends hold
-    orders: dict[Target, Order]
+    orders: dict[Target, Orders]
+    in_force: dict[Target, Order]  # on each real server
+    uncovered: list[str]
     rights: set[str]
     states: dict[str, str]  # by member
     alarms: dict[str, str]  # texts by type
@@ -64,7 +67,7 @@ def read_view(member: Member) -> View:
         {**{item.findtext("name"): item.findtext("held", "")
             for item in state.findall("null/item")},
          "weight": state.findtext(weight, "1")},
-        orders_of(state), rights_of(running),
+        orders_of(state), in_force_of(state), list(uncovered(state)), rights_of(running),
         {each.findtext("name"): each.findtext("state")
          for each in state.findall("device-group/status/member")},
         {alarm.findtext("alarm-type-id").rpartition(":")[2]: alarm.findtext("alarm-text")
@@ -111,7 +114,7 @@ class Members:
     def __init__(self) -> None:
         self.nodes: list[Node] = []
         self.ledger = Ledger()
-        self.orders: dict[Target, Optional[Order]] = {}  # from steps without faults: all have them
+        self.orders: dict[Target, Orders] = {}  # from steps without faults: all have them
 
     @property
     def connected(self) -> list[Node]:
@@ -148,9 +151,9 @@ class Members:
                     yield TOLD, "level", f"{node.name} sees {other.name} as {state}, without alarm"
                 if state == node.view.states.get(node.name) == "level":
                     yield from self.differences(node, other)
-            for target, order in self.orders.items():
-                if node.view.orders.get(target) != order:
-                    yield HELD, "order", f"the order of {target} on {node.name} is not {order}"
+            for target, orders in self.orders.items():
+                if (held := node.view.orders.get(target, frozenset())) != orders:
+                    yield HELD, "order", f"{target} on {node.name} has {held}, not {orders}"
 
     @staticmethod
     def differences(node: Node, other: Node) -> Iterator[tuple[str, str, str]]:
@@ -158,7 +161,8 @@ class Members:
         ours, theirs = node.view, other.view
         for topic, differing in (("equal", ours.settings.items() ^ theirs.settings.items()),
                                  ("equal", ours.rights ^ theirs.rights),
-                                 ("orders", ours.orders.items() ^ theirs.orders.items())):
+                                 ("orders", ours.orders.items() ^ theirs.orders.items()),
+                                 ("orders", ours.in_force.items() ^ theirs.in_force.items())):
             if differing:
                 yield HELD, topic, f"{node.name} and {other.name} are in sync: {differing}"
 
@@ -168,6 +172,8 @@ class Members:
             yield DATA, "leaf", f"on {node.name}, {text}"
         for text in self.ledger.returned_rights(view.marks, view.rights):
             yield DATA, "right", f"on {node.name}, {text}"
+        for text in view.uncovered:
+            yield HELD, "order", f"on {node.name}, {text}"
         weight = view.leaves.get(f"weight of {node.name}") or view.leaves["weight"] or "1"
         if differing := view.engine.items() ^ {**view.items, "weight": weight}.items():
             yield HELD, "engine", f"the backends of {node.name} differ from running: {differing}"

@@ -1,6 +1,7 @@
 """The orders of the scene 'group', and the virtual server whose changes end or move them."""
 
 import sys
+from collections.abc import Iterator
 from typing import NamedTuple
 from xml.etree.ElementTree import Element
 
@@ -21,7 +22,8 @@ KINDS = ("drain", "force-down", "force-up", "override-weight", "resume", "drain-
 CHANGES = ("delete", "add", "delete-and-add", "weight", "maintenance-drain",
            "maintenance-force-down", "no-maintenance", "rename")
 
-Target = tuple[str, str]  # 'web', 'shop' or 'host', and an address
+Target = tuple[str, str]  # 'web', 'shop' or 'host' with an address, or 'tag' with a name
+BLUE = ("tag", "blue")
 
 
 class Order(NamedTuple):
@@ -29,19 +31,68 @@ class Order(NamedTuple):
     weight: str
     owner: str
     reason: str  # has the number of the step
+    source: str  # 'server' or 'setting' on a real server
 
 
-def orders_of(state: Element) -> dict[Target, Order]:
+Orders = frozenset[Order]
+
+
+def read_order(element: Element, source: str) -> Order:
+    return Order(element.findtext("kind", "drain"), element.findtext("weight", ""),
+                 element.findtext("owner", ""), element.findtext("reason", ""),
+                 element.findtext("source", source))
+
+
+def real_servers(state: Element) -> Iterator[tuple[Target, Element]]:
     """A rename changes no target."""
-    found = {("host", host.findtext("address", "")): host
-             for host in state.findall("host-orders/host")}
     for each in state.findall("virtual-servers/virtual-server"):
         name = each.findtext("name", "")
-        found |= {("shop" if name in SHOP_NAMES else name, one.findtext("address", "")): order
-                  for one in each.findall("real-server") for order in one.findall("order")}
-    return {target: Order(order.findtext("kind", "drain"),
-                          *(order.findtext(leaf, "") for leaf in Order._fields[1:]))
-            for target, order in found.items()}
+        for one in each.findall("real-server"):
+            yield ("shop" if name in SHOP_NAMES else name, one.findtext("address", "")), one
+
+
+def orders_of(state: Element) -> dict[Target, Orders]:
+    """Each order once, under the target that it was given for."""
+    found = {("host", host.findtext("address", "")): [read_order(host, "host")]
+             for host in state.findall("host-orders/host")}
+    found |= {("tag", tag.findtext("name", "")): [read_order(order, "tag")
+                                                  for order in tag.findall("order")]
+              for tag in state.findall("tag-orders/tag")}
+    found |= {target: [read_order(order, "") for order in one.findall("covering-order")
+                       if order.findtext("source") not in ("tag", "host")]
+              for target, one in real_servers(state)}
+    return {target: frozenset(orders) for target, orders in found.items() if orders}
+
+
+def in_force_of(state: Element) -> dict[Target, Order]:
+    return {target: read_order(order, "") for target, one in real_servers(state)
+            for order in one.findall("order")}
+
+
+def uncovered(state: Element) -> Iterator[str]:
+    """The real servers whose lists differ from the orders of their tags and their hosts."""
+    orders = orders_of(state)
+    for target, one in real_servers(state):
+        sets = [("host", target[1]), *([BLUE] if target[0] == "shop" else [])]
+        wanted = {order for each in sets for order in orders.get(each, ())}
+        listed = {read_order(order, "") for order in one.findall("covering-order")}
+        if differing := wanted ^ listed.difference(orders.get(target, ())):
+            yield f"the orders that cover {target} differ in {differing}"
+
+
+def target_of(kind: str, host: str) -> Target:
+    return BLUE if kind.endswith("-tag") else ("host" if kind.endswith("-host") else "shop", host)
+
+
+def after_order(before: Orders, kind: str, number: int) -> Orders:
+    """An order replaces the one of its own sort, and a resume ends both. A setting stays."""
+    source = target_of(kind, "")[0].replace("shop", "server")
+    kind = kind.removesuffix(f"-{source}")
+    is_weight = kind == "override-weight"
+    stay = frozenset(order for order in before if order.source != source or (
+        kind != "resume" and (order.kind == "override-weight") != is_weight))
+    new = Order(kind, str(number) * is_weight, "root", f"step {number}", source)
+    return stay if kind == "resume" else stay | {new}
 
 
 def request(kind: str, name: str, host: str, number: int) -> str:

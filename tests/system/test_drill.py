@@ -191,7 +191,12 @@ def test_a_short_day_of_a_group_passes(tmp_path):
     (tmp_path / "steps").write_text("""scene group
         group-commit node=1 what=member-value other=2 way=plain
         group-order node=2 host=198.51.100.12 kind=override-weight-tag
+        group-order node=1 host=198.51.100.12 kind=force-down
+        group-order node=1 host=198.51.100.12 kind=drain-tag
+        group-order node=2 host=198.51.100.12 kind=override-weight
         group-change-shop node=1 host=198.51.100.12 what=rename
+        group-change-shop node=2 host=198.51.100.13 what=delete-and-add
+        group-order node=1 host=198.51.100.12 kind=resume-tag
         group-toggle-right node=2 right=netconf-server:ann
         group-commit-apart node=1 what=entry other=2 against=entry then=wait
         group-all-well""")
