@@ -118,10 +118,10 @@ class RealServers:
 class Pair:
     """alpha and bravo on two links. A step that fails or takes too long raises one of FAILURES."""
 
-    def __init__(self, network: Network, size: int, ipvs: bool) -> None:
+    def __init__(self, network: Network, size: int, ipvs: bool, kind: type[Director]) -> None:
         self.size, self.folder = size, network.folder
         self.real_servers = RealServers(network)
-        network.member_class = Director
+        network.member_class = kind
         self.members: list[Director] = network(2, links=2, null=not ipvs and "all",
                                                configuration=SNMP)
         self.alpha, self.bravo = self.members
@@ -238,12 +238,12 @@ FAILURES = (AssertionError, OSError, EOFError, subprocess.SubprocessError)
 
 
 @contextlib.contextmanager
-def new_pair(size: int, ipvs: bool) -> Iterator[Pair]:
+def new_pair(size: int, ipvs: bool, kind: type[Director] = Director) -> Iterator[Pair]:
     """A pair without a configuration. Without ipvs, the null backend stands in."""
     with (tempfile.TemporaryDirectory() as folder, Network(pathlib.Path(folder)) as network,
           contextlib.ExitStack() as ends):
         try:
-            yield Pair(network, size, ipvs)
+            yield Pair(network, size, ipvs, kind)
         finally:
             for member in network.members:
                 ends.callback(member.end)
