@@ -57,12 +57,9 @@ static void judge_reals(struct agent *agent, const struct snapshot *running, con
 static json_t *list_shown_hosts(const struct steering *steering)
 {
     json_t *shown = json_object();
-    const struct steering_record *record = NULL;
-    const bool any = hosts_next_drain(steering, NULL);
-    while (any && (record = hash_table_next(&steering->table.records, record)))
-        if (record->order && !record->order->is_team &&
-            (record->order->source == STEERING_OF_HOST ||
-             record->order->source == STEERING_OF_MEMBER))
+    EACH_ORDERED(&steering->table, record)
+        if (!record->order->is_team && (record->order->source == STEERING_OF_HOST ||
+                                        record->order->source == STEERING_OF_MEMBER))
             json_object_set(shown, record->address, json_true());
     return shown;
 }

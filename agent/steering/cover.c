@@ -12,6 +12,9 @@
 #include "base/clock.h"
 #include "base/text.h"
 
+/* An event for each server of a larger order would push all other events out of the log. */
+constexpr size_t TOLD_SERVERS_MAX = 1000;
+
 /* Reading. */
 
 /* Two nodes with one address and port may have the same tag. */
@@ -202,11 +205,13 @@ static void tell_change(struct steering *steering, struct steering_record *recor
     const struct steering_key key = steering_record_key(record);
     if (held->kind == next->kind || steering->starting)
         return;
+    record->told = uv_hrtime();
+    if (steering->follows_many)
+        return;
     if (steering_drains(held))
         notice_drain(steering->agent, &key, held->kind, "cancelled", record->connections);
     if (steering_drains(next))
         notice_drain(steering->agent, &key, next->kind, "started", -1);
-    record->told = uv_hrtime();
 }
 
 static void put(struct steering *steering, struct steering_record *record,
@@ -275,11 +280,13 @@ static void follow_selected(struct steering *steering, const struct snapshot *sn
 {
     CLEANUP(selection_clear) struct selection selection;
     selection_find(steering->agent->schema, snapshot, target, &selection);
+    steering->follows_many = selection.count > TOLD_SERVERS_MAX;
     for (size_t i = 0; i < selection.count; i++) {
         const struct steering_key key = steering_order_key(selection.servers[i]);
         json_object_set(reached, key.virtual_server, json_true());
         cover_follow_server(steering, &key, fresh);
     }
+    steering->follows_many = false;
 }
 
 void cover_follow_target(struct steering *steering, const struct steering_target *target,
@@ -290,10 +297,9 @@ void cover_follow_target(struct steering *steering, const struct steering_target
     if (steering_typed(agent) != agent->running)
         follow_selected(steering, steering_typed(agent), target, fresh, reached);
     /* A host also covers its deleted servers. Their removals keep the records. */
-    const struct steering_record *record = nullptr;
-    while (target->source == STEERING_OF_HOST &&
-           (record = hash_table_next(&steering->table.records, record)))
-        if (record->own[SLOT_REMOVAL] && !strcmp(record->address, target->word))
+    EACH_ORDERED(&steering->table, record)
+        if (target->source == STEERING_OF_HOST && record->own[SLOT_REMOVAL] &&
+            !strcmp(record->address, target->word))
             follow_record(steering, record, fresh);
 }
 

@@ -21,11 +21,9 @@ bool drains_keeps(const struct steering_order *order)
 static bool write_drains(FILE *stream, const void *arg)
 {
     const struct steering *steering = arg;
-    const struct steering_record *record = nullptr;
     char target[ORDER_TARGET_SIZE];
-    while (steering->table.ordered &&
-           (record = hash_table_next(&steering->table.records, record))) {
-        if (!record->order || !drains_keeps(record->order))
+    EACH_ORDERED(&steering->table, record) {
+        if (!drains_keeps(record->order))
             continue;
         const struct steering_key key = steering_record_key(record);
         struct order line = steering_general_order(ORDER_ON_REAL, record->order);

@@ -50,11 +50,9 @@ void hosts_follow(struct steering *steering, const char *address, enum order_cau
 static struct host_progress look_at(const struct steering *steering, const char *address)
 {
     struct host_progress progress = {.sum.drained = !workplaces_busy(steering, address)};
-    const struct steering_record *record = nullptr;
-    while (steering->table.ordered &&
-           (record = hash_table_next(&steering->table.records, record))) {
+    EACH_ORDERED(&steering->table, record) {
         const struct steering_order *order = record->order;
-        if (!order || !steering_keeps_away(order->kind) || strcmp(record->address, address) != 0)
+        if (!steering_keeps_away(order->kind) || strcmp(record->address, address) != 0)
             continue;
         progress.all++;
         const struct drain_progress real = progress_of_real(steering, record);
@@ -155,8 +153,7 @@ void hosts_read(struct steering *steering, struct lyd_node *node)
         add_host(steering, host->word, host->drain, hosts_progress(steering, host), node);
     for (const struct steering_selector *at = nullptr; (at = hash_table_next(&table->teams, at));)
         add_team(steering, at->word, at->drain, added, node);
-    for (const struct steering_record *at = nullptr;
-         table->ordered && (at = hash_table_next(&table->records, at));)
+    EACH_ORDERED(table, at)
         add_team(steering, at->address, at->own[SLOT_SERVICE], added, node);
     uv_mutex_unlock(&steering->lock);
 }

@@ -138,7 +138,8 @@ struct steering {
     bool unconfirmed;
     /** An order has changed during a transaction, whose new servers have no records yet. */
     bool changed_amid;
-    bool starting; /**< The stored orders are being read. */
+    bool follows_many; /**< The order that is being followed has one event for all its servers. */
+    bool starting;     /**< The stored orders are being read. */
     bool stopping;
 };
 

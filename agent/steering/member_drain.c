@@ -290,11 +290,9 @@ static struct drain_progress find_progress(const struct steering *steering,
 static void list_remaining(const struct member_drain *drain, struct text *text)
 {
     const struct steering *steering = drain->steering;
-    const struct steering_record *record = NULL;
     size_t count = 0;
-    while (json_object_size(drain->hosts) &&
-           (record = hash_table_next(&steering->table.records, record))) {
-        if (!record->order || !json_object_get(drain->hosts, record->address))
+    EACH_ORDERED(&steering->table, record) {
+        if (!json_object_get(drain->hosts, record->address))
             continue;
         const struct steering_key key = steering_record_key(record);
         const struct drain_progress progress = find_progress(steering, record);

@@ -275,10 +275,7 @@ static void add_ages(void *arg, struct metric_table *table)
 {
     struct steering *steering = arg;
     uv_mutex_lock(&steering->lock);
-    for (const struct steering_record *at = nullptr;
-         steering->table.ordered && (at = hash_table_next(&steering->table.records, at));) {
-        if (!at->order)
-            continue;
+    EACH_ORDERED(&steering->table, at) {
         AUTO_FREE char *name = xformat(strchr(at->address, ':') ? "%s [%s]:%u" : "%s %s:%u",
                                        at->service->name, at->address, (unsigned)at->port);
         orders_add_age(table, "real-server", name, kinds[at->order->kind].name, at->order->since);

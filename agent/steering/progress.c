@@ -97,12 +97,10 @@ static void follow_members(struct steering *steering)
 /* Add the real servers that drain. Return whether any has a drain, even a finished one. */
 static bool list_reals(const struct steering *steering, json_t *reals, json_t *cut)
 {
-    const struct steering_record *record = NULL;
     char target[ORDER_TARGET_SIZE];
     bool any = false;
-    while (steering->table.ordered &&
-           (record = hash_table_next(&steering->table.records, record))) {
-        if (!record->order || record->order->kind != STEERING_ORDER_DRAIN)
+    EACH_ORDERED(&steering->table, record) {
+        if (record->order->kind != STEERING_ORDER_DRAIN)
             continue;
         any = true;
         if (record->order->drained && !record->order->cut)

@@ -125,8 +125,7 @@ static void find_copies(struct giving *giving, const struct rights *rights)
 {
     const struct steering_table *table = &giving->steering->table;
     const struct resumption resumption = resume_describe(giving);
-    const struct steering_record *at = nullptr;
-    while (table->ordered && (at = hash_table_next(&table->records, at))) {
+    EACH_ORDERED(table, at) {
         const struct steering_order *order = at->own[SLOT_SERVICE];
         const struct steering_key key = steering_record_key(at);
         const struct steering_target target = target_of_key(&key);

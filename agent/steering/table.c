@@ -93,8 +93,7 @@ void steering_table_remove(struct steering_table *table, struct steering_record 
     if (record->next_of_service)
         record->next_of_service->at_service = record->at_service;
     free(record->address);
-    table->ordered -= record->order != NULL;
-    free(record->order);
+    steering_record_order(table, record, &(struct steering_order){0});
     for (size_t i = 0; i < SLOTS; i++)
         free(record->own[i]);
     free(record);
@@ -122,9 +121,18 @@ void steering_order_assign(struct steering_order **place, const struct steering_
 void steering_record_order(struct steering_table *table, struct steering_record *record,
                            const struct steering_order *order)
 {
-    table->ordered -= record->order != NULL;
+    if (record->order && !order->kind) {
+        *record->at_ordered = record->next_ordered;
+        if (record->next_ordered)
+            record->next_ordered->at_ordered = record->at_ordered;
+    } else if (!record->order && order->kind) {
+        record->next_ordered = table->ordered;
+        record->at_ordered = &table->ordered;
+        if (table->ordered)
+            table->ordered->at_ordered = &record->next_ordered;
+        table->ordered = record;
+    }
     steering_order_assign(&record->order, order);
-    table->ordered += record->order != NULL;
 }
 
 bool steering_record_has_orders(const struct steering_record *record)

@@ -41,6 +41,8 @@ struct steering_record {
     struct steering_order *own[SLOTS]; /**< Each is owned, or NULL. */
     /** The order in force with its progress, or NULL. Only cover.c derives it. Owned. */
     struct steering_order *order;
+    /** While there is an order in force, the links of the list steering_table.ordered. */
+    struct steering_record *next_ordered, **at_ordered;
     /** During a drain, the remaining connections; -1 until they are counted. */
     int64_t connections;
     int64_t question; /**< The drain's question to the other members (progress_ask()). */
@@ -87,11 +89,16 @@ struct steering_selector {
  * with hash_table_next(), but change the tables only with the functions below.
  */
 struct steering_table {
-    struct hash_table services;    /**< Holds struct steering_service. */
-    struct hash_table records;     /**< Holds struct steering_record. */
-    struct hash_table wide, teams; /**< Hold struct steering_selector. */
-    size_t ordered;                /**< The number of records with an order in force. */
+    struct hash_table services;      /**< Holds struct steering_service. */
+    struct hash_table records;       /**< Holds struct steering_record. */
+    struct hash_table wide, teams;   /**< Hold struct steering_selector. */
+    struct steering_record *ordered; /**< The records with an order in force. */
 };
+
+/** Loop over the records that have an order in force. The loop must not end any of these orders. */
+#define EACH_ORDERED(table, record)                                                                \
+    for (const struct steering_record *record = (table)->ordered; record;                          \
+         record = record->next_ordered)
 
 /** Return the virtual server with the given name, or NULL. */
 struct steering_service *steering_table_service(const struct steering_table *table,

@@ -126,9 +126,8 @@ static void describe_progress(const struct steering *steering, const struct host
     if (progress->drained == progress->all && !sum->unheard)
         text_printf(text, "%sWaiting for the host's jobs to end.", progress->all ? " " : "");
     for (size_t i = 0; i < steering->progress.peer_count; i++)
-        if ((sum->unheard | (sum->draining_here ? 0 : sum->draining)) >> i & 1)
-            text_printf(text, " Waiting for %s%s.", steering->progress.peers[i].member.name,
-                        sum->unheard >> i & 1 ? ", which cannot be heard" : "");
+        if (!sum->draining_here && sum->draining >> i & 1)
+            text_printf(text, " Waiting for %s.", steering->progress.peers[i].member.name);
 }
 
 static void end_resumed(struct giving *giving, const struct lyd_node *node)
@@ -146,14 +145,21 @@ static void end_drained(struct giving *giving, const struct tally *tally)
     struct lyd_node *reply = giving->call->reply;
     struct drain_progress sum = tally->progress.sum;
     bool lacks = false;
-    /* A member that is away forwards nothing, or else the wait would go on. */
+    /* sum.drained says whether a member that is away may still forward. */
     for (size_t i = 0; i < giving->steering->progress.peer_count; i++)
         CHILDREN(reply, "lacking-member", name)
             lacks |= !(sum.unheard >> i & 1) &&
                      !strcmp(lyd_get_value(name), giving->steering->progress.peers[i].member.name);
     progress_add_members(giving->steering, &sum, reply);
-    state_add_flag(reply, "drained", !lacks && !(sum.unheard && tally->any_elsewhere));
+    state_add_flag(reply, "drained",
+                   sum.drained && !lacks && !(sum.unheard && tally->any_elsewhere));
     giving_end(giving, DONE);
+}
+
+/* Nobody waits for a member that cannot be heard. */
+static bool is_done_where_heard(const struct drain_progress *sum)
+{
+    return sum->drained || (sum->unheard && !sum->draining && !sum->draining_here);
 }
 
 static void look_at_drain(uv_timer_t *timer)
@@ -180,7 +186,7 @@ static void look_at_drain(uv_timer_t *timer)
                                   "connections: see 'noria servers'."));
     } else if (tally.returned || (!now.count && !host)) {
         end_resumed(giving, tally.returned);
-    } else if (tally.progress.sum.drained) {
+    } else if (is_done_where_heard(&tally.progress.sum)) {
         end_drained(giving, &tally);
     } else if (is_over(giving)) {
         CLEANUP(text_free) struct text text = {0};
