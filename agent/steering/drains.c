@@ -6,12 +6,14 @@
  */
 #include <string.h>
 
+#include "agent/datastore/lookup.h"
 #include "agent/steering/cover.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
+#include "base/clock.h"
 
-/* How often a drain that waits is told of, in nanoseconds. */
-constexpr uint64_t TELL_EVERY = 10'000'000'000;
+constexpr int64_t SECOND = 1'000'000'000;
+constexpr uint64_t TELL_EVERY = 10 * SECOND; /* How often a drain that waits is told of. */
 
 bool drains_keeps(const struct steering_order *order)
 {
@@ -70,11 +72,35 @@ static const struct state_file_type file_type = {
     .read = read_drains,
 };
 
+static bool is_removed(const struct agent *agent, const struct steering_key *key)
+{
+    const struct lyd_node *node = steering_find_server(agent, agent->running, key);
+    return node ? leaf_is(node, "enabled", "false")
+                : !steering_find_server(agent, steering_typed(agent), key);
+}
+
+/* Release 0.8.0 has stored no removal for a server that was draining. */
+static void add_missing_removal(struct steering *steering, const struct steering_record *record)
+{
+    const struct steering_key key = steering_record_key(record);
+    if (record->order->kind != STEERING_ORDER_DRAIN || record->order->drained ||
+        record->own[SLOT_REMOVAL] || !is_removed(steering->agent, &key))
+        return;
+    struct steering_order removal = {.kind = STEERING_ORDER_LEAVE, .since = clock_now()};
+    removal.until = removal.since + STEERING_LEAVE_SECONDS * SECOND;
+    const struct order general = steering_general_order(ORDER_ON_MORE, &removal);
+    const struct steering_target target = steering_slot_target(record, SLOT_REMOVAL);
+    orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, &general, nullptr,
+               nullptr);
+}
+
 void drains_open(struct steering *steering)
 {
     struct agent *agent = steering->agent;
     steering->drains =
         state_file_open(&file_type, &agent->loop, agent->options.state_dir, steering);
+    EACH_ORDERED(&steering->table, record)
+        add_missing_removal(steering, record);
 }
 
 static struct steering_record *find_draining(const struct agent *agent,

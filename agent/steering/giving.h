@@ -30,13 +30,14 @@ struct giving {
     struct selection selection;    /**< The target's servers, on all members. */
     bool is_wide;                  /**< See selection_may_be_wide(). */
     bool ends_teams;               /**< The resume is for teams' orders, and not for wide ones. */
-    struct order_edits edits;      /**< What the call changes. */
-    size_t count;                  /**< For the output real-servers. */
-    json_int_t claim;              /**< The serial of drain_guard_ask(), or 0. */
-    size_t unstored;               /**< The edits that wait for the disk. */
-    struct giving *next_waiting;   /**< In steering->waiting. */
-    uv_timer_t *timer;             /**< Of a wait, or nullptr. Owned. */
-    uint64_t wait_began;           /**< By uv_now(). */
+    bool is_narrowed;            /**< The selection lacks servers that the caller may not resume. */
+    struct order_edits edits;    /**< What the call changes. */
+    size_t count;                /**< For the output real-servers. */
+    json_int_t claim;            /**< The serial of drain_guard_ask(), or 0. */
+    size_t unstored;             /**< The edits that wait for the disk. */
+    struct giving *next_waiting; /**< In steering->waiting. */
+    uv_timer_t *timer;           /**< Of a wait, or nullptr. Owned. */
+    uint64_t wait_began;         /**< By uv_now(). */
 };
 
 /* giving.c */

@@ -81,9 +81,11 @@ void steering_judge_tag(const char *tag, const struct steering_order *order,
     AUTO_FREE char *what = order->kind == STEERING_ORDER_WEIGHT
                                ? xformat("Weight %" PRId32, order->weight)
                                : xstrdup("Drain");
-    judgement_add(judgement, TAG_ORDER, resource,
-                  "%s ordered by %s%s%s. It covers each server %swith this tag until 'noria resume "
-                  "--tag %s'.",
-                  what, order->owner, *order->reason ? ": " : "", order->reason,
-                  order->is_team ? "of the team " : "", tag);
+    judgement_add(
+        judgement, TAG_ORDER, resource,
+        "%s ordered by %s%s%s. It covers each server %swith this tag until %s'noria resume "
+        "--tag %s'.",
+        what, order->owner, *order->reason ? ": " : "", order->reason,
+        order->is_team ? "of the team " : "",
+        order->kind == STEERING_ORDER_WEIGHT && order->until ? "its time ends, or " : "", tag);
 }

@@ -100,6 +100,7 @@ static void narrow(struct giving *giving, struct rights *rights)
         if (permits)
             selection->servers[selection->count++] = node;
     }
+    giving->is_narrowed = selection->count < count;
 }
 
 static void find_team_orders(struct giving *giving, const struct rights *rights)
@@ -189,11 +190,11 @@ static enum outcome find_selected(struct giving *giving)
         error_move(&call->error, &denial);
         return call->error.outcome;
     }
-    const bool has_wide =
+    const struct steering_selector *wide =
         steering_table_selector(&giving->steering->table, target->source, target->word, nullptr);
-    if (!giving->is_wide && has_wide)
+    if (!giving->is_wide && wide && wide->drain)
         return refuse_whole(giving);
-    if (json_object_size(rights.by_name) || has_wide ||
+    if (json_object_size(rights.by_name) || wide ||
         (!is_tag && workplaces_have(giving->steering, target->word)))
         return DONE;
     return selection_check(call, target, &giving->selection, "resume");

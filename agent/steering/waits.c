@@ -2,7 +2,8 @@
  * The input "wait": a drain's reply waits for the clients to leave, and a resume waits for the
  * health checks. A resume asks all present members (questions.h):
  *
- *     {"checks": {"target": {...}, "reason": TEXT, "teams": BOOL, "waited": MILLISECONDS}}
+ *     {"checks": {"target": {...}, "reason": TEXT, "teams": BOOL, "narrowed": BOOL,
+ *                 "waited": MILLISECONDS}}
  *
  * The answer is {} or names a server that has not passed: {"server": TEXT, "error": TEXT}.
  */
@@ -99,7 +100,7 @@ static void count_server(const struct steering *steering, const struct lyd_node 
     const bool is_here = steering_find_server(steering->agent, steering->agent->running, &key);
     struct drain_progress *sum = &tally->progress.sum;
     if (!record || !record->order || !steering_keeps_away(record->order->kind)) {
-        tally->returned = node;
+        tally->returned = leaf_is(node, "enabled", "false") ? tally->returned : node;
         return;
     }
     const struct drain_progress one = progress_of_real(steering, record);
@@ -132,11 +133,12 @@ static void describe_progress(const struct steering *steering, const struct host
 
 static void end_resumed(struct giving *giving, const struct lyd_node *node)
 {
-    AUTO_FREE char *text =
-        node ? xformat("No order keeps %s port %s of %s out: somebody has taken the order back.",
-                       leaf_value(node, "address"), leaf_value(node, "port"),
-                       leaf_value(lyd_parent(node), "name"))
-             : xstrdup("The drain has ended: somebody has taken the order back.");
+    AUTO_FREE char *text = node
+                               ? xformat("No order keeps %s port %s of %s out: somebody has taken "
+                                         "the order back, or has forced the server up.",
+                                         leaf_value(node, "address"), leaf_value(node, "port"),
+                                         leaf_value(lyd_parent(node), "name"))
+                               : xstrdup("The drain has ended: somebody has taken the order back.");
     end_refused(giving, "resumed", text);
 }
 
@@ -253,7 +255,8 @@ json_t *waits_answer(struct steering *steering, const json_t *question)
         const struct lyd_node *node = selection.servers[i];
         cover_read(steering, steering_order_key(node), node, &cover);
         /* A team waits for no server of another team. */
-        if (!resume_foresee(&resumption, &cover) && resumption.ends_teams)
+        if (!resume_foresee(&resumption, &cover) &&
+            json_is_true(json_object_get(question, "narrowed")))
             continue;
         const struct steering_order *stays = cover_decide(&cover).order;
         if (!stays || stays->kind == STEERING_ORDER_WEIGHT)
@@ -307,12 +310,13 @@ static void ask_for_checks(uv_timer_t *timer)
 {
     struct giving *giving = wake(timer);
     const struct resumption resumption = resume_describe(giving);
-    questions_ask(giving->steering,
-                  allocated(json_pack("{s{so ss* sb sI}}", "checks", "target",
-                                      target_to_json(&resumption.target), "reason",
-                                      resumption.reason, "teams", resumption.ends_teams, "waited",
-                                      (json_int_t)waited_ms(giving))),
-                  true, on_checks, giving);
+    questions_ask(
+        giving->steering,
+        allocated(json_pack("{s{so ss* sb sb sI}}", "checks", "target",
+                            target_to_json(&resumption.target), "reason", resumption.reason,
+                            "teams", resumption.ends_teams, "narrowed", giving->is_narrowed,
+                            "waited", (json_int_t)waited_ms(giving))),
+        true, on_checks, giving);
 }
 
 void waits_for_checks(struct giving *giving)

@@ -97,14 +97,14 @@ static void find_departures(const struct preview *preview, struct preview_change
     }
 }
 
-/* A new tag shows that another release takes the place of the departed server, on the same host. */
+/* A new tag shows that another release takes the departed one's place, which is no loss. */
 static void check_new_port(struct preview *preview, const struct lyd_node *node,
                            const struct departures *departures)
 {
     const json_t *index = json_object_get(departures->by_address, leaf_value(node, "address"));
     const struct departed *former = index ? &departures->all[json_integer_value(index)] : nullptr;
-    if (former && !has_new_tag(node, former->node))
-        preview_add(preview, EFFECT_OTHER, true, node,
+    if (former)
+        preview_add(preview, EFFECT_OTHER, !has_new_tag(node, former->node), node,
                     "Virtual server %s: %s port %s will get clients. With the port %s, it is out "
                     "by %s.",
                     leaf_value(lyd_parent(node), "name"), leaf_value(node, "address"),

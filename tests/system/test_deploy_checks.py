@@ -149,6 +149,14 @@ def test_resume_waits_for_the_checks(daemon, session, target):
     assert not read(session, "order/kind") and read(session, STATE)[name(patched)] == "up"
 
 
+@pytest.mark.parametrize("target", ["--host 127.0.0.1", "--tag all"])
+def test_resume_waits_also_if_it_has_no_order_to_end(daemon, session, target):
+    dead, _ = listeners = start(2)
+    serve(session, listeners)
+    stop(session, dead)
+    assert "has not passed" in run(daemon, f"resume {target} --wait --timeout 1", 1)
+
+
 @own_daemon
 def test_a_rename_during_the_wait_fails_the_resume(daemon, session):
     patched, _ = listeners = start(2)

@@ -123,8 +123,9 @@ def test_what_a_release_has_stored_is_taken_over(daemon, release):
 
 @pytest.mark.parametrize("release", [each for each in RELEASES if each >= SELECTIONS_SINCE])
 def test_an_order_of_a_release_still_belongs_to_its_tag_or_its_team(daemon):
-    assert "already has a drain" in run(daemon, "drain --tag rack")
-    assert "serves again" not in run(daemon, "resume --tag blue")
+    run(daemon, "drain --tag rack")
+    assert "stays out, by the drain of the tag blue" in run(daemon, "resume --tag rack")
+    assert "stay" not in run(daemon, "resume --tag blue")
     for line in ("set virtual-server six real-server 10.0.4.3:80 forwarding-method tun",
                  "commit --no-watch"):
         run(daemon, line)

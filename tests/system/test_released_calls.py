@@ -18,6 +18,11 @@ CORRECTED = ["/data/vrrp/instance/higher-priority-advertise = false"]
 FOREIGN_KEY = "</key><engine-id>80:00:00:00:01</engine-id></auth>"
 # NEWS.md names the removal of the cipher name aes.
 REMOVED_VALUE, REMOVED_INPUT = "enum=aes", "<privacy-protocol>aes<"
+# NEWS.md names these changes of orders. A part of each request, with its old and its new answer.
+CHANGED = [("<weight>9</weight></override-weight>", "/ok", "/still-holds"),
+           ("<tag>red</tag></drain-tag>", "data-missing", "/warning"),
+           ("<reason>old</reason></resume-tag>", "/real-servers = 0", "in-use")]
+UPGRADED_COMMANDS = {"drain --tag red": "drain --tag red --wait"}
 
 
 @pytest.fixture(name="release", params=RELEASES, ids=lambda folder: folder.stem)
@@ -77,7 +82,7 @@ def test_metrics_of_a_release_keep_name_kind_and_unit(daemon_factory, release):
 def test_noria_keeps_the_commands_options_and_exit_statuses_of_a_release(daemon_factory, release):
     daemon = daemon_factory(null="all")
     for line, then in recorded(release, "noria.json"):
-        now = run_noria(daemon, line)
+        now = run_noria(daemon, UPGRADED_COMMANDS.get(line, line))
         assert (now["status"], missing(then["told"], now["told"])) == (then["status"], []), line
 
 
@@ -97,5 +102,7 @@ def test_requests_of_a_release_get_the_same_answers(daemon_factory, release):
             if REMOVED_INPUT in request:
                 continue
             now = answer(session, request)
+            now += [old for part, old, new in CHANGED
+                    if part in request and any(line.startswith(new) for line in now)]
             assert [line for line in missing(then, now) if not is_corrected(request, line)] == []
         assert missing(recorded(release, "walk.json"), [list(row) for row in walk(daemon)]) == []

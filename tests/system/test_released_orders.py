@@ -143,6 +143,11 @@ def test_the_orders_of_tags_and_teams_outlast_the_patch_and_end_by_their_own_res
     with TeamSession(new) as team, pytest.raises(RpcError, match=old.name):
         team.rpc(rpc("drain-host", address=TEAM_SPARE))
     assert orders(new) == orders(old) == GIVEN
+    old.stop()
+    new.wait_for_present()
+    with new.session() as session, pytest.raises(RpcError, match=old.name):
+        session.rpc(rpc("drain-tag", tag="canary"))
+    in_sync(new, old.start())
 
     new.do("resume", "--tag", "blue")  # BROKEN has the tag, too.
     agree(mixed, without(BLUE))

@@ -99,6 +99,6 @@ def test_resilience_an_invitation_keeps_its_lifetime(group_factory):
     give(alpha, TWO, "force-up")
     alpha.stop()
     bravo.start()
-    give(bravo, TWO, "override-weight", "weight", "7")
+    give(bravo, TWO, "drain")
     alpha.start()
-    agree(pair, {ONE: "force-up", TWO: "override-weight"})
+    agree(pair, {ONE: "force-up", TWO: "drain"})

@@ -432,8 +432,8 @@ def test_the_servers_of_a_tag_take_orders(admin):
         found = admin.get(f"{DATA}{WEB}/real-server?fields=tag;noria-operations:order").popitem()[1]
         assert not any("noria-operations:order" in one for one in found if "tag" not in one)
         return [one.get("noria-operations:order") for one in found if "blue" in one.get("tag", [])]
-    assert "drain" in order("drain-tag")[0].values()
     assert order("override-weight-tag", weight=7)[0]["weight"] == 7
+    assert "drain" in order("drain-tag")[0].values()
     assert order("resume-tag") == [None]
 
 
