@@ -39,6 +39,8 @@ static void judge_reals(struct agent *agent, const struct snapshot *running, con
     struct steering *steering = agent->steering;
     AUTO_FREE struct steering_row *rows = NULL;
     size_t count;
+    const bool has_sorry =
+        child_node(lookup_node(agent->schema, running, STEERING_SERVERS, name), "sorry-server");
     steering_orders(agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++) {
         struct steering_key key = {name, rows[i].address, rows[i].port, false};
@@ -47,7 +49,8 @@ static void judge_reals(struct agent *agent, const struct snapshot *running, con
         const struct steering_record *record = steering_table_find(&steering->table, &key);
         order->drained = record && record->order && progress_of_real(steering, record).drained;
         uv_mutex_unlock(&steering->lock);
-        const struct lyd_node *node = steering_find_server(agent, running, &key);
+        const struct lyd_node *node =
+            has_sorry ? steering_find_server(agent, running, &key) : nullptr;
         key.sorry = node && steering_key_of(node, name).sorry;
         steering_judge_real(&key, order, judgement);
     }

@@ -61,6 +61,8 @@ static void add_subject(struct text *text, const struct remark *remark)
         text_printf(text, "%zu servers", remark->servers);
     if (remark->order.kind == STEERING_ORDER_WEIGHT)
         text_printf(text, " keep%s the weight %d", is_one ? "s" : "", (int)remark->order.weight);
+    else if (remark->order.kind == STEERING_ORDER_UP)
+        text_add_string(text, " serves whatever its checks say");
     else
         text_printf(text, " stay%s out", is_one ? "s" : "");
 }
@@ -106,7 +108,7 @@ static json_t *write_sentence(const struct remark *remark)
 
 /* Note the orders of one server. A removal is news only to somebody who names that very server. */
 static void note_server(const struct giving *giving, const struct cover *cover,
-                        struct steering_key key, struct remarks *outs, struct remarks *weights)
+                        struct steering_key key, struct remarks *outs, struct remarks *others)
 {
     const struct order_in_force found = cover_decide(cover);
     const bool is_named = giving->target.word && !target_selects(&giving->target);
@@ -115,8 +117,9 @@ static void note_server(const struct giving *giving, const struct cover *cover,
         const bool is_given = giving->order.kind && order->since == giving->order.since;
         if (order_keeps_out(order, found.up) || (order == found.removal && is_named))
             note(outs, cover, i, key);
-        else if (order == found.weight && !is_given && order->source != STEERING_OF_POOL)
-            note(weights, cover, i, key);
+        else if ((order == found.weight && !is_given && order->source != STEERING_OF_POOL) ||
+                 (order == found.order && order == found.up && !giving->order.kind))
+            note(others, cover, i, key);
     }
 }
 

@@ -84,6 +84,11 @@ void waits_stop(struct steering *steering)
         end_abandoned(wake(steering->waiting->timer));
 }
 
+static bool keeps_away(const struct steering_order *order)
+{
+    return order && steering_keeps_away(order->kind);
+}
+
 /* The wait for a drain. */
 
 struct tally {
@@ -99,7 +104,7 @@ static void count_server(const struct steering *steering, const struct lyd_node 
     const struct steering_record *record = steering_table_find(&steering->table, &key);
     const bool is_here = steering_find_server(steering->agent, steering->agent->running, &key);
     struct drain_progress *sum = &tally->progress.sum;
-    if (!record || !record->order || !steering_keeps_away(record->order->kind)) {
+    if (!record || !keeps_away(record->order)) {
         tally->returned = leaf_is(node, "enabled", "false") ? tally->returned : node;
         return;
     }
@@ -254,12 +259,14 @@ json_t *waits_answer(struct steering *steering, const json_t *question)
     for (size_t i = 0; !answer && i < selection.count; i++) {
         const struct lyd_node *node = selection.servers[i];
         cover_read(steering, steering_order_key(node), node, &cover);
+        const bool is_out = keeps_away(cover_decide(&cover).order);
         /* A team waits for no server of another team. */
         if (!resume_foresee(&resumption, &cover) &&
             json_is_true(json_object_get(question, "narrowed")))
             continue;
         const struct steering_order *stays = cover_decide(&cover).order;
-        if (!stays || stays->kind == STEERING_ORDER_WEIGHT)
+        /* A server that serves by a force-up may fail its checks for good. */
+        if (!keeps_away(stays) && (is_out || !stays || stays->kind != STEERING_ORDER_UP))
             answer = check_server(steering, node, (uint64_t)waited);
     }
     return answer ? answer : json_object();

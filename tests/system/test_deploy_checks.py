@@ -157,6 +157,16 @@ def test_resume_waits_also_if_it_has_no_order_to_end(daemon, session, target):
     assert "has not passed" in run(daemon, f"resume {target} --wait --timeout 1", 1)
 
 
+def test_resume_waits_for_a_server_whose_force_up_would_hold_again(daemon, session):
+    patched, _ = listeners = start(2)
+    serve(session, listeners)
+    session.rpc(action_on("force-up", patched.address, port=patched.port))
+    run(daemon, f"drain --host {patched.address}")
+    stop(session, patched)
+    assert "has not passed" in run(daemon, f"resume --host {patched.address} --wait --timeout 1", 1)
+    assert "whatever its checks say" in run(daemon, f"resume --host {patched.address}")
+
+
 @own_daemon
 def test_a_rename_during_the_wait_fails_the_resume(daemon, session):
     patched, _ = listeners = start(2)
