@@ -235,6 +235,17 @@ def test_a_team_and_an_administrator_end_only_their_own_drain_of_a_host(users):
         assert not read(session, KIND)
 
 
+def test_a_team_neither_replaces_nor_ends_a_wider_order_of_a_tag(users):
+    users.do("root", f"{RULE} {OWN}", "commit", "override-weight --tag own 5")
+    with users.daemon.session() as session:
+        users.do("eve", "resume --tag own", "override-weight --tag own 2")
+        assert set(read(session, "order/weight").values()) == {"2"}
+        users.do("eve", "resume --tag own")
+        assert set(read(session, "order/weight").values()) == {"5"}
+        users.do("root", "drain --tag own")
+        assert "all virtual servers" in " ".join(users.refused("eve", "resume --tag own").split())
+
+
 def test_only_a_rule_for_drain_host_covers_later_servers(users):
     for line in ("drain --host 10.0.0.1", "drain --tag own", "drain --tag red", "resume --tag own"):
         assert "eve" in users.refused("eve", line)
