@@ -9,6 +9,7 @@ from group_sync import in_sync
 from kit.nodes import ADDRESS, SERVICE
 from kit.pairs import SERVICES, directors, instance, refusal, shared_members
 from kit.steering import OPERATIONS
+from kit.watches import fixture_node, fixture_started  # noqa: F401 (fixtures)
 from netconf import RpcError, real, server, servers, wait_for
 
 pytestmark = pytest.mark.engine("device group")
@@ -95,3 +96,11 @@ def test_the_checks_of_the_member_that_serves_decide(tmp_path):
         alpha.commit("set --member bravo vrrp instance web priority 200")
         bravo.comes_to_serve()
         wait_for(lambda: not alpha.noria("drain", "web", first).status, "bravo to decide")
+
+
+def test_a_drain_does_not_wait_for_a_watch(node):
+    with node.watching():
+        assert "No new clients" in node.do("drain web")
+        assert "<watched>" in node.state_of_commit()
+        node.do("resume web")
+        node.do("commit --cancel")
