@@ -229,8 +229,10 @@ struct tag_orders {
     size_t count, room;
 };
 
-/** Fill such a list, and free what it owns. */
+/** Copy the orders of all tags into `list`. End the list with tag_orders_clear(). */
 void tag_orders_read(struct steering *steering, struct tag_orders *list);
+
+/** Free the strings and the array of a list of tags' orders. */
 void tag_orders_clear(struct tag_orders *list);
 
 /* The following functions are in replies.c. */

@@ -45,7 +45,7 @@ static const struct row {
      {GIVEN(DRAIN, SERVER, 1), GIVEN(DRAIN, HOST, 2)},
      FIRST,
      NONE},
-    {"of other drains, the one that keeps connections longest counts",
+    {"the drain with the latest time limit counts",
      {DRAIN_UNTIL(TAG, 1, 9), DRAIN_UNTIL(HOST, 2, 5)},
      FIRST,
      NONE},

@@ -111,7 +111,7 @@ static void keep(struct ipvs_part *part, const struct lyd_node *real, struct ipv
     if (!*desired)
         *desired = ipvs_leaving_mark_desired(service, held);
     bool *stays = &(*desired)[was - held->destinations];
-    if (!*stays || !removal) /* Another order may keep it for now. */
+    if (!*stays || !removal) /* A drain may be what keeps the server. */
         add_leaver(&part->leavers, leaf_value(service->node, "name"), real, removal);
     if (*stays)
         return;
