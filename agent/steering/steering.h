@@ -69,6 +69,15 @@ enum steering_health {
     STEERING_DOWN,
 };
 
+/** Why the checks of a server fail. */
+enum steering_failure : uint8_t {
+    STEERING_FAILURE_UNKNOWN, /**< No run has failed yet, or the check uses no network. */
+    STEERING_WRONG_ANSWER,
+    STEERING_NO_ANSWER, /**< The server has taken the connection, and then stayed silent. */
+    STEERING_REFUSED,   /**< Its host has refused the connection. */
+    STEERING_UNREACHED, /**< No connection came about: its host is silent, or has no route. */
+};
+
 /** The number of steps of a slow start. */
 #define STEERING_RAMP_STEPS 10
 
@@ -98,6 +107,10 @@ struct steering_verdict {
     bool may_stay;
     /** The step of its slow start, from 1 on, or 0. This is not stored on disk. */
     uint8_t ramp_step;
+    /* The other fields are set only while the server is down. They are not stored on disk. */
+    enum steering_failure failure;
+    bool port_is_dead;   /**< The port to which the clients go takes no connection. */
+    bool has_other_role; /**< With the setting selects-role, the server is not meant to pass. */
 };
 
 /** What an operator has ordered for a real server. */

@@ -47,6 +47,8 @@ static bool matters(const struct steering_record *record, const struct steering_
     const bool falls_back = record->sorry || record->service->quorum_lost;
     return last->is_new != next->is_new || last->may_stay != next->may_stay ||
            last->ramp_step != next->ramp_step || weight_of(last) != weight_of(next) ||
+           last->failure != next->failure || last->port_is_dead != next->port_is_dead ||
+           last->has_other_role != next->has_other_role ||
            ((any_down || falls_back) &&
             (last->health != next->health || last->inhibit != next->inhibit));
 }

@@ -101,16 +101,20 @@ static int compare_failures(const void *a, const void *b)
     return (one < other) - (one > other);
 }
 
-/* Fill the real servers or the backups that work up to the floor. */
+/*
+ * Fill the real servers or the backups that work up to the floor. Beside one that works, a server
+ * that takes no connection could only fail clients.
+ */
 static void keep_failed(struct farm *farm, enum farm_role role, enum rank working_rank)
 {
     AUTO_FREE struct farm_server **failed = xcalloc(farm->count, sizeof(struct farm_server *));
     size_t working = 0, count = 0;
-    for (struct farm_server *at = farm->servers; at != farm->servers + farm->count; at++) {
-        working += find_rank(at, false) == working_rank;
-        if (at->role == role && at->verdict.may_stay && has_failed(at) && find_weight(at))
+    for (size_t i = 0; i < farm->count; i++)
+        working += find_rank(&farm->servers[i], false) == working_rank;
+    for (struct farm_server *at = farm->servers; at != farm->servers + farm->count; at++)
+        if (at->role == role && at->verdict.may_stay && has_failed(at) && find_weight(at) &&
+            !(working && at->verdict.port_is_dead))
             failed[count++] = at;
-    }
     qsort(failed, count, sizeof(struct farm_server *), compare_failures);
     for (size_t i = 0; i < count && working + i < farm->floor; i++)
         failed[i]->is_kept = true;

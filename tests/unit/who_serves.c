@@ -28,6 +28,8 @@
 #define NEW UNTRIED, .verdict = {.is_new = true}
 #define NEW_INHIBITS UNTRIED, .verdict = {.is_new = true, .inhibit = true}
 #define FAILED_AT(TIME) .verdict = {STEERING_DOWN, AS_SET, .since = (TIME), .may_stay = true}
+#define PORT_DEAD_AT(TIME)                                                                         \
+    .verdict = {STEERING_DOWN, AS_SET, .since = (TIME), .may_stay = true, .port_is_dead = true}
 #define COLD(STEP) .verdict = {STEERING_UP, AS_SET, .ramp_step = (STEP)}
 
 /* Its order. */
@@ -169,6 +171,14 @@ static const struct row {
      "1-1",
      BY_FLOOR,
      MET},
+    {"a dead port", {TCP, .floor = 2}, {{REAL, UP}, {REAL, PORT_DEAD_AT(1)}}, "1-", SERVES, MET},
+    {"an earlier failure stays instead",
+     {TCP, .floor = 2},
+     {{REAL, UP}, {REAL, PORT_DEAD_AT(2)}, {REAL, FAILED_AT(1)}},
+     "1-1",
+     SERVES,
+     MET},
+    {"only dead ports", {TCP, .floor = 1}, {{REAL, PORT_DEAD_AT(1)}}, "1", BY_FLOOR, MET},
     {"no floor", {TCP}, {{REAL, FAILED_AT(1)}}, "-", NOBODY, LOST},
     {"one that has left stays out",
      {TCP, .floor = 2},
