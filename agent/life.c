@@ -336,6 +336,7 @@ void life_end(struct agent *agent)
     if (agent->run_lock >= 0)
         close(agent->run_lock);
     snapshot_unref(agent->running);
+    snapshot_unref(agent->intended);
     snapshot_unref(agent->configured);
     schema_free(agent->schema);
 }

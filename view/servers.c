@@ -116,11 +116,13 @@ const char *view_find_check_error(const struct lyd_node *server)
 char *view_describe_sorry(const struct lyd_node *sorry)
 {
     const struct view_row row = {.table = &view_real_servers, .object = sorry};
-    return view_text(&row, "[{health/status/state!=unchecked} is {health/status/state}"
-                           "[ ({#SINCE})][{in-use=true}, and]|"
-                           "{order/kind?} is unchecked[{in-use=true}, and]]"
-                           "[{in-use=true}[" DOWN " gets the clients| serves in their place]]"
-                           "[: {#WHY}][; {#ORDER}][; tags {#TAGS}]");
+    return view_text(&row,
+                     "[{health/status/state!=unchecked} is {health/status/state}"
+                     "[ ({#SINCE})][{in-use=true}, and]|"
+                     "{order/kind?} is unchecked[{in-use=true}, and]]"
+                     "[{in-use=true}[" DOWN " gets the clients| serves in their place]]"
+                     "[: {#WHY}][; {removal}][; {active-connections!=0}{active-connections} open]"
+                     "[; {#ORDER}][; tags {#TAGS}]");
 }
 
 static void write_why(FILE *out, const struct view_row *row)
@@ -183,7 +185,8 @@ static const struct view_column real_columns[] = {
 
 const struct view_table view_real_servers = {
     .objects = SERVERS "/real-server[address][port]",
-    .state = "{enabled=false}disabled[{order/kind=leave}, drains|{order/drained=false}, drains]|"
+    .state = "{enabled=false}[{removal}|disabled][{order/drained=false}, drains|"
+             "{order/kind=leave}{order/drained=}, drains]|"
              "{" HEALTH "flapping=true}flapping|{" HEALTH "exception=other-role}other role|"
              "{" HEALTH "exception=slow-start}slow start|{" HEALTH "state=down}down|"
              "{oper-status!=active}{oper-status!=drained}{oper-status!=withdrawn}{oper-status}|"

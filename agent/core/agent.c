@@ -11,6 +11,14 @@ struct snapshot *agent_running(struct agent *agent)
     return running;
 }
 
+struct snapshot *agent_intended(struct agent *agent)
+{
+    uv_mutex_lock(&agent->running_lock);
+    struct snapshot *intended = snapshot_ref(agent->intended);
+    uv_mutex_unlock(&agent->running_lock);
+    return intended;
+}
+
 struct snapshot *agent_configured(struct agent *agent)
 {
     uv_mutex_lock(&agent->running_lock);

@@ -100,8 +100,9 @@ struct agent {
     struct services *services;
     struct precedence precedence; /**< Gives NETCONF requests priority over SNMP requests. */
     int64_t started;              /**< The start time, in nanoseconds since 1970 UTC. */
-    uv_mutex_t running_lock;      /**< Protects 'running' and 'configured'. */
+    uv_mutex_t running_lock;      /**< Protects the next three fields. */
     struct snapshot *running;     /**< See agent_running(). */
+    struct snapshot *intended;    /**< See agent_intended(). */
     struct snapshot *configured;  /**< See agent_configured(). */
     /**
      * Counts the commits, and the rpcs and actions that change something. The count rises before
@@ -127,11 +128,18 @@ bool agent_concerns(const struct agent *agent, const struct backend *backend,
 
 /**
  * Return the configuration that is in effect on this node. It is the running datastore with this
- * node's per-member overrides applied, and without the entries meant for other members of the
- * device group (agent/transaction/effective.h). Any thread.
+ * node's per-member overrides applied, without the entries meant for other members of the device
+ * group (agent/transaction/effective.h), and with the rows that the agent adds. Any thread.
  * @return A new reference, which the caller must release.
  */
 struct snapshot *agent_running(struct agent *agent);
+
+/**
+ * Return agent_running() without the rows that the agent adds (transaction/added_rows.h). That is
+ * the datastore intended. Any thread.
+ * @return A new reference.
+ */
+[[nodiscard]] struct snapshot *agent_intended(struct agent *agent);
 
 /**
  * Return the running datastore as clients wrote it, without applying per-member values. Any thread.

@@ -85,7 +85,10 @@ static enum outcome add_agent_state(struct agent *agent, const struct snapshot *
                                     struct lyd_node *node, struct error *err)
 {
     char digest[DIGEST_TEXT_SIZE];
-    if (snapshot_digest(running, digest, err) != DONE)
+    AUTO_SNAPSHOT struct snapshot *intended = agent_intended(agent);
+    /* The added rows are no configuration. A later commit must not change this revision's hash. */
+    if (snapshot_digest(intended->revision == running->revision ? intended : running, digest,
+                        err) != DONE)
         return FAILED;
     state_add(node, "version", NORIA_VERSION);
     state_add_time(node, "start-time", agent->started);

@@ -9,6 +9,7 @@
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/edit.h"
 #include "agent/datastore/long_lists.h"
+#include "agent/datastore/lookup.h"
 #include "agent/datastore/musts.h"
 #include "agent/datastore/plain.h"
 #include "agent/datastore/snapshot.h"
@@ -258,6 +259,54 @@ enum outcome entry_new_valid(const struct unit *unit, struct lyd_node *tree,
     if (outcome == DONE)
         make_valid(*valid, previous);
     return outcome;
+}
+
+/* The numbers of added rows begin here, so that the next commits can go on with theirs. */
+constexpr uint32_t ADDED_ROWS = 1'000'000'000;
+
+/* Give each added row that has the leaf "number" that number, and free the leaf. */
+static void take_stated_numbers(struct lyd_node *node, struct entry *stated)
+{
+    size_t count = 0, size = 0;
+    for (const struct lyd_node *row = lyd_child(node); row; row = row->next)
+        if (is_row(row, false) && child_node(row, "number")) {
+            size += put_path(NULL, node, row) + 1;
+            count++;
+        }
+    char *path = make_rows(stated, count, size + 1);
+    for (const struct lyd_node *row = lyd_child(node); row; row = row->next)
+        if (is_row(row, false) && child_node(row, "number")) {
+            stated->rows[stated->row_count++] =
+                (struct row_number){path, (uint32_t)leaf_number(row, "number")};
+            path += put_path(path, node, row) + 1;
+            lyd_free_tree((struct lyd_node *)child_node(row, "number"));
+        }
+    qsort(stated->rows, count, sizeof(*stated->rows), compare_rows);
+}
+
+struct entry *entry_extend(const struct entry *own, struct lyd_node *tree,
+                           const struct entry *former)
+{
+    struct entry *entry, stated = {0};
+    take_stated_numbers(entry_instance_in(own->unit, tree), &stated);
+    AUTO_FREE struct row_number *stated_rows = stated.rows;
+    if (entry_new_valid(own->unit, tree, own, &entry, NULL) != DONE)
+        return NULL;
+    uint32_t last = ADDED_ROWS;
+    for (struct row_number *row = entry->rows; row < entry->rows + entry->row_count; row++) {
+        if (row->number <= own->last_row)
+            continue;
+        /* A renamed entry has numbered its rows anew. */
+        const struct row_number *known =
+            former->number == own->number ? find_row(former, row->path) : NULL;
+        known = known ? known : find_row(&stated, row->path);
+        row->number = known ? known->number : 0;
+        last = row->number > last ? row->number : last;
+    }
+    for (struct row_number *row = entry->rows; row < entry->rows + entry->row_count; row++)
+        row->number = row->number ? row->number : ++last;
+    entry->last_row = own->last_row;
+    return entry;
 }
 
 static bool is_checked_alone(const struct schema *schema, const struct unit *unit)

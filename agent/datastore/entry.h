@@ -148,6 +148,16 @@ enum outcome entry_validate_with(const struct schema *schema, struct entry *entr
 enum outcome entry_continue(struct entry **entry, const struct entry *previous, struct error *err);
 
 /**
+ * Make a copy of a valid entry with rows that the agent has added (transaction/added_rows.h).
+ * Nothing is validated. An added row keeps the number that it has in `former`, or else that in its
+ * own leaf "number", which is freed. Any other gets a number that no configured row will reach.
+ * @param tree From entry_copy() of `own`. The function takes ownership.
+ * @return One reference, or NULL if out of memory.
+ */
+[[nodiscard]] struct entry *entry_extend(const struct entry *own, struct lyd_node *tree,
+                                         const struct entry *former);
+
+/**
  * Copy the entry's tree, so that libyang may change and search it. Default values that the entry's
  * own tree omits (schema/defaults.h) are added to the copy as real nodes.
  * @param[out] tree The copy, which the caller frees; NULL on failure.

@@ -45,13 +45,13 @@ static void renew_notes(struct previews *previews, struct agent *agent)
     struct group_member members[GROUP_MEMBERS_MAX];
     const size_t count = agent->group ? group_members(agent->group, members) : 0;
     AUTO_SNAPSHOT struct snapshot *snapshot =
-        count ? agent_configured(agent) : agent_running(agent);
+        count ? agent_configured(agent) : agent_intended(agent);
     if (snapshot == previews->reviewed && count == previews->member_count)
         return;
     struct preview preview;
     preview_begin_review(&preview, agent, snapshot);
     judgement_free(&previews->notes);
-    AUTO_SNAPSHOT struct snapshot *effective = agent_running(agent);
+    AUTO_SNAPSHOT struct snapshot *effective = agent_intended(agent);
     loose_references_find(agent->schema, effective, note_dangling, &previews->notes);
     AUTO_FREE char *rest = xformat(" In all, %zu settings have no effect; the status names %d.",
                                    preview.count, NOTES_MAX);

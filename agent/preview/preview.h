@@ -89,7 +89,7 @@ void preview_begin(struct preview *preview, struct agent *agent, const struct sn
 
 /**
  * Find all settings that cannot act on this node. Any thread.
- * @param snapshot In a group, the result of agent_configured(); otherwise that of agent_running().
+ * @param snapshot In a group, the result of agent_configured(); otherwise that of agent_intended().
  */
 void preview_begin_review(struct preview *preview, struct agent *agent,
                           const struct snapshot *snapshot);

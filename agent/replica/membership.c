@@ -188,7 +188,7 @@ static void found(struct replica *replica)
  */
 static struct snapshot *held_by_engines(const struct replica *replica)
 {
-    const struct snapshot *effective = replica->agent->running;
+    const struct snapshot *effective = replica->agent->intended;
     AUTO_FREE struct entry **rows = NULL;
     const size_t count = pick(effective, NULL, &rows);
     return snapshot_with(effective, NULL, 0, (const struct entry **)rows, count);

@@ -436,7 +436,7 @@ static enum outcome gather(struct display *display, const struct snapshot *runni
     if (request->store == STORE_DATA && member_rows_exist(rpc->agent->schema, running))
         reading.settings = running;
     if (request->store == STORE_INTENDED)
-        other = agent_running(rpc->agent);
+        other = agent_intended(rpc->agent);
     if (request->store == STORE_CANDIDATE || request->store == STORE_STARTUP)
         outcome = datastore_fetch(
             rpc->agent, request->store == STORE_STARTUP ? DATASTORE_STARTUP : DATASTORE_CANDIDATE,

@@ -137,6 +137,24 @@ static enum outcome find_target(struct rpc *rpc, struct pending *pending,
     return DONE;
 }
 
+/* An order also reaches a deleted server that still stays. Only the effective configuration has it.
+ */
+static enum outcome find_any_target(struct rpc *rpc, struct pending *pending,
+                                    const struct entry **entry)
+{
+    const enum outcome outcome = find_target(rpc, pending, entry);
+    if (outcome == DONE || !is_for_group(rpc))
+        return outcome;
+    CLEANUP(error_clear) struct error first = {0};
+    error_move(&first, &rpc->error);
+    snapshot_unref(pending->running);
+    pending->call.running = pending->running = agent_running(rpc->agent);
+    if (find_target(rpc, pending, entry) == DONE)
+        return DONE;
+    error_move(&rpc->error, &first);
+    return outcome;
+}
+
 /* Input, and output. */
 
 static struct lyd_node *top_of(struct lyd_node *node)
@@ -256,7 +274,7 @@ enum outcome rpc_backend(struct rpc *rpc)
     if (!pending)
         return fail_memory(&rpc->error);
     const struct entry *entry = NULL;
-    enum outcome outcome = find_target(rpc, pending, &entry);
+    enum outcome outcome = find_any_target(rpc, pending, &entry);
     if (outcome == DONE) {
         outcome = validate(rpc, entry, pending->request, LYD_TYPE_RPC_YANG, &rpc->error);
         rpc->protocol = outcome == REFUSED;

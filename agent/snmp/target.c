@@ -10,7 +10,7 @@
 
 void snmp_targets_begin(struct snmp_targets *targets, struct agent *agent)
 {
-    *targets = (struct snmp_targets){.running = agent_running(agent)};
+    *targets = (struct snmp_targets){.running = agent_intended(agent)};
 }
 
 void snmp_targets_clear(struct snmp_targets *targets)

@@ -12,6 +12,7 @@
 #include "agent/steering/judge.h"
 #include "agent/steering/mib/notifications.h"
 #include "agent/steering/operations.h"
+#include "agent/steering/removed.h"
 #include "agent/steering/steering.h"
 
 static enum outcome steering_operational(struct backend *backend,
@@ -53,6 +54,8 @@ static void judge_reals(struct agent *agent, const struct snapshot *running, con
             has_sorry ? steering_find_server(agent, running, &key) : nullptr;
         key.sorry = node && steering_key_of(node, name).sorry;
         steering_judge_real(&key, order, judgement);
+        if (rows[i].server.stay == STAY_SERVING)
+            steering_judge_backup(&key, judgement);
     }
 }
 
@@ -123,7 +126,7 @@ const struct backend_ops steering_backend = {
     .start = backend_start_at_once,
     /* It learns of changes at the end of a transaction (steering_transaction_ended()). */
     .prepare = serving_prepare,
-    .apply = backend_step_nothing,
+    .apply = removed_apply,
     .revert = backend_step_nothing,
     .release = serving_release,
     .operational = steering_operational,

@@ -7,7 +7,6 @@
 #include "agent/datastore/child_index.h"
 #include "agent/datastore/lookup.h"
 #include "agent/steering/internal.h"
-#include "agent/steering/serving.h"
 #include "agent/transaction/transaction.h"
 
 #define UNIT "/noria-virtual-server:virtual-servers/virtual-server"
@@ -97,14 +96,19 @@ struct steering_key steering_order_key(const struct lyd_node *node)
     return key;
 }
 
+const struct lyd_node *steering_find_in(const struct lyd_node *server,
+                                        const struct steering_key *key)
+{
+    const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
+    const struct lyd_node *found = steering_configured_in(server, key);
+    return found ? found : steering_configured_in(server, &sorry);
+}
+
 const struct lyd_node *steering_find_server(const struct agent *agent,
                                             const struct snapshot *snapshot,
                                             const struct steering_key *key)
 {
-    const struct lyd_node *server = lookup_node(agent->schema, snapshot, UNIT, key->virtual_server);
-    const struct steering_key sorry = {key->virtual_server, key->address, key->port, true};
-    const struct lyd_node *found = steering_configured_in(server, key);
-    return found ? found : steering_configured_in(server, &sorry);
+    return steering_find_in(lookup_node(agent->schema, snapshot, UNIT, key->virtual_server), key);
 }
 
 const struct snapshot *steering_typed(const struct agent *agent)
@@ -138,6 +142,7 @@ bool steering_is_known(const struct steering *steering, const struct steering_ke
 {
     const struct agent *agent = steering->agent;
     return transactions_unsettled(agent->transactions) || steering_is_configured(agent, key) ||
+           steering_find_server(agent, agent->running, key) ||
            steering_find_server(agent, steering_typed(agent), key);
 }
 
@@ -160,11 +165,31 @@ struct steering_record *steering_record_for(struct steering *steering,
     return record;
 }
 
-bool steering_is_enabled(struct agent *agent, const struct steering_key *key)
+bool steering_is_removed(const struct lyd_node *node)
 {
-    const struct lyd_node *server = steering_find_virtual(agent, key->virtual_server);
-    return server && steering_serves(agent, server) &&
-           (!key->address || is_enabled(steering_configured_in(server, key)));
+    return child_node(node, "removal");
+}
+
+bool steering_takes_part(const struct lyd_node *node)
+{
+    return is_enabled(node) || steering_is_removed(node);
+}
+
+const struct lyd_node *steering_find_removed(const struct lyd_node *node)
+{
+    if (!node || steering_is_removed(node))
+        return node;
+    const struct lyd_node *twin = steering_find_twin(node);
+    return steering_is_removed(twin) ? twin : NULL;
+}
+
+struct steering_order steering_removal_in(const struct lyd_node *node)
+{
+    const struct lyd_node *setting = child_node(lyd_parent(node), "graceful-removal");
+    const uint64_t seconds = leaf_number_or(setting, "timeout", STEERING_LEAVE_SECONDS);
+    return (struct steering_order){STEERING_ORDER_LEAVE, STEERING_OF_REMOVAL,
+                                   .until = (int64_t)seconds * 1'000'000'000,
+                                   .ties = steering_waits_for_ties(setting)};
 }
 
 /* Copy a text, and cut it between two characters if it is too long. */

@@ -72,10 +72,13 @@ void cover_read(const struct steering *steering, struct steering_key key,
         cover->setting = steering_order_in(real);
         add(cover, &cover->setting, nullptr);
     }
+    if (steering_is_removed(nodes[0]) || steering_is_removed(nodes[1])) {
+        cover->removal = steering_removal_in(node);
+        add(cover, &cover->removal, nullptr);
+    }
     if (!table->wide.count && !table->teams.count)
         return;
-    if (real || (cover->record && cover->record->own[SLOT_REMOVAL]) ||
-        (node && steering_sorry_is_checked(lyd_parent(node), node)))
+    if (real || (node && steering_sorry_is_checked(lyd_parent(node), node)))
         add_selected(table, STEERING_OF_HOST, key.address, key.virtual_server, cover);
     for (size_t i = 0; i < COUNT(nodes); i++)
         CHILDREN(nodes[i], "tag", tag)
@@ -126,12 +129,12 @@ struct steering_effect cover_effect(const struct steering *steering, const struc
                                     const struct lyd_node *node, struct cover *cover)
 {
     cover_read(steering, *key, node, cover);
-    /* This node shows that the server is not removed, whatever a commit has yet to end. */
-    for (size_t i = 0; i < cover->count; i++)
+    const bool is_removed = steering_is_removed(node);
+    for (size_t i = 0; i < cover->count && !is_removed; i++) /* The removal is its twin's. */
         if (cover->orders[i]->kind == STEERING_ORDER_LEAVE)
             cover->orders[i] = cover->orders[--cover->count];
     const struct order_in_force found = cover_decide(cover);
-    if (!found.order || (key->sorry && !order_binds_sorry_server(found.order)))
+    if (!found.order || (key->sorry && !is_removed && !order_binds_sorry_server(found.order)))
         return (struct steering_effect){.weight = STEERING_WEIGHT_CONFIGURED};
     const struct steering_order *held = cover->record ? cover->record->order : nullptr;
     return (struct steering_effect){found.order->kind, weight_of(found),
@@ -140,11 +143,16 @@ struct steering_effect cover_effect(const struct steering *steering, const struc
 
 /* Following. */
 
+/* An order that a server's node has is dated when it comes into force. */
+static bool is_undated(const struct steering_order *order)
+{
+    return order->source == STEERING_OF_SETTING || order->source == STEERING_OF_REMOVAL;
+}
+
 static bool is_same_order(const struct steering_order *held, const struct steering_order *order)
 {
     return held && held->kind == order->kind &&
-           (order->source == STEERING_OF_SETTING ? held->source == order->source
-                                                 : held->since == order->since);
+           (is_undated(order) ? held->source == order->source : held->since == order->since);
 }
 
 /* By a clock that nobody sets: a jump of the time of day must not cut connections off. */
@@ -173,17 +181,24 @@ static struct steering_order go_on(const struct steering *steering, struct order
         next.since = held->since;
         next.until = found.order == fresh ? next.until : held->until;
         next.drained = held->drained;
-        next.cut = held->cut;
         next.begun = held->begun;
         next.due = held->due;
-    } else if (next.source == STEERING_OF_SETTING) {
+    } else if (is_undated(&next)) {
         next.since = clock_now();
+        next.until += next.until ? next.since : 0;
     }
+    /* No other order brings a removed server back into the table, or hides what it has lost. */
+    const bool goes_on_leaving = held && held->leaves && next.leaves;
+    if (goes_on_leaving || is_same_order(held, found.order))
+        next.loss = held->loss;
     /* After a crash, the stored progress may be that of a drain which has ended since. */
     const bool is_new = !is_same_order(held, found.order) && !steering->starting;
     if (is_new && held && held->kind == next.kind)
         next.drained = held->drained;
-    if (is_new && found.order != fresh && next.until && steering_drains(&next))
+    if (goes_on_leaving && next.kind != STEERING_ORDER_DOWN)
+        next.drained |= !steering_keeps_connections(held);
+    if (is_new && found.order != fresh && !is_undated(&next) && next.until &&
+        steering_drains(&next))
         postpone(&next);
     if (!next.begun || found.order == fresh)
         start_clock(&next);
@@ -209,9 +224,9 @@ static void tell_change(struct steering *steering, struct steering_record *recor
     if (steering->follows_many)
         return;
     if (steering_drains(held))
-        notice_drain(steering->agent, &key, held->kind, "cancelled", record->connections);
+        notice_drain(steering->agent, &key, held, "cancelled", record->connections);
     if (steering_drains(next))
-        notice_drain(steering->agent, &key, next->kind, "started", -1);
+        notice_drain(steering->agent, &key, next, "started", -1);
 }
 
 static void put(struct steering *steering, struct steering_record *record,
@@ -227,7 +242,7 @@ static void put(struct steering *steering, struct steering_record *record,
         record->connections = -1;
     if (held->kind != next->kind && next->kind == STEERING_ORDER_DRAIN && !steering->starting)
         record->question = progress_ask(steering);
-    else if (held->kind == STEERING_ORDER_DRAIN)
+    else if (held->kind == STEERING_ORDER_DRAIN || held->leaves || next->leaves)
         progress_soon(steering);
     steering_record_order(&steering->table, record, next);
     uv_mutex_unlock(&steering->lock);
@@ -296,11 +311,6 @@ void cover_follow_target(struct steering *steering, const struct steering_target
     follow_selected(steering, agent->running, target, fresh, reached);
     if (steering_typed(agent) != agent->running)
         follow_selected(steering, steering_typed(agent), target, fresh, reached);
-    /* A host also covers its deleted servers. Their removals keep the records. */
-    EACH_ORDERED(&steering->table, record)
-        if (target->source == STEERING_OF_HOST && record->own[SLOT_REMOVAL] &&
-            !strcmp(record->address, target->word))
-            follow_record(steering, record, fresh);
 }
 
 /* Follow the servers of a list that have no order in force yet, but get one. */
@@ -309,7 +319,7 @@ static void follow_list(struct steering *steering, const struct lyd_node *server
 {
     const bool selects = steering->table.wide.count || steering->table.teams.count;
     CHILDREN(server, list, node) {
-        if (!selects && !child_node(node, "maintenance"))
+        if (!selects && !child_node(node, "maintenance") && !steering_is_removed(node))
             continue;
         const struct steering_key key = steering_order_key(node);
         cover_read(steering, key, node, cover);

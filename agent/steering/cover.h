@@ -20,8 +20,8 @@ struct cover {
     const struct steering_order **orders; /**< The array is owned. */
     const char **tags; /**< For each order, its tag or nullptr. The array is owned. */
     size_t count, room, tag_room;
-    const struct steering_record *record; /**< May be nullptr. */
-    struct steering_order setting;        /**< The room for the setting maintenance. */
+    const struct steering_record *record;   /**< May be nullptr. */
+    struct steering_order setting, removal; /**< The room for the orders that a node has. */
 };
 
 /**
@@ -49,7 +49,8 @@ void cover_describe(struct text *text, const struct steering_order *order, const
 void cover_clear(struct cover *cover);
 
 /**
- * Return the order in force on an enabled server, and the weight. Call it like cover_read().
+ * Return the order in force on a server with steering_takes_part(), and the weight. Call it like
+ * cover_read().
  * @param cover Working memory, which a caller with many servers keeps.
  */
 [[nodiscard]] struct steering_effect cover_effect(const struct steering *steering,

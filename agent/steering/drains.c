@@ -10,14 +10,14 @@
 #include "agent/steering/cover.h"
 #include "agent/steering/internal.h"
 #include "agent/steering/notices.h"
-#include "base/clock.h"
 
 constexpr int64_t SECOND = 1'000'000'000;
 constexpr uint64_t TELL_EVERY = 10 * SECOND; /* How often a drain that waits is told of. */
 
 bool drains_keeps(const struct steering_order *order)
 {
-    return order->kind == STEERING_ORDER_DRAIN || order->source == STEERING_OF_SETTING;
+    return order->kind == STEERING_ORDER_DRAIN || order->kind == STEERING_ORDER_LEAVE ||
+           order->source == STEERING_OF_SETTING;
 }
 
 static bool write_drains(FILE *stream, const void *arg)
@@ -72,35 +72,11 @@ static const struct state_file_type file_type = {
     .read = read_drains,
 };
 
-static bool is_removed(const struct agent *agent, const struct steering_key *key)
-{
-    const struct lyd_node *node = steering_find_server(agent, agent->running, key);
-    return node ? leaf_is(node, "enabled", "false")
-                : !steering_find_server(agent, steering_typed(agent), key);
-}
-
-/* Release 0.8.0 has stored no removal for a server that was draining. */
-static void add_missing_removal(struct steering *steering, const struct steering_record *record)
-{
-    const struct steering_key key = steering_record_key(record);
-    if (record->order->kind != STEERING_ORDER_DRAIN || record->order->drained ||
-        record->own[SLOT_REMOVAL] || !is_removed(steering->agent, &key))
-        return;
-    struct steering_order removal = {.kind = STEERING_ORDER_LEAVE, .since = clock_now()};
-    removal.until = removal.since + STEERING_LEAVE_SECONDS * SECOND;
-    const struct order general = steering_general_order(ORDER_ON_MORE, &removal);
-    const struct steering_target target = steering_slot_target(record, SLOT_REMOVAL);
-    orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, &general, nullptr,
-               nullptr);
-}
-
 void drains_open(struct steering *steering)
 {
     struct agent *agent = steering->agent;
     steering->drains =
         state_file_open(&file_type, &agent->loop, agent->options.state_dir, steering);
-    EACH_ORDERED(&steering->table, record)
-        add_missing_removal(steering, record);
 }
 
 static struct steering_record *find_draining(const struct agent *agent,
@@ -113,43 +89,88 @@ static struct steering_record *find_draining(const struct agent *agent,
 void steering_set_connections(struct agent *agent, const struct steering_key *key,
                               uint64_t connections)
 {
-    struct steering_record *record = find_draining(agent, key);
+    struct steering_record *record = steering_table_find(&agent->steering->table, key);
     const uint64_t now = uv_hrtime();
     if (!record)
         return;
     uv_mutex_lock(&agent->steering->lock);
     record->connections = (int64_t)connections;
     uv_mutex_unlock(&agent->steering->lock);
-    if (now - record->told < TELL_EVERY)
+    if (!find_draining(agent, key) || now - record->told < TELL_EVERY)
         return;
     record->told = now;
-    notice_drain(agent, key, record->order->kind, "waiting", record->connections);
+    notice_drain(agent, key, record->order, "waiting", record->connections);
+}
+
+static void add_loss(struct steering *steering, struct steering_order *order,
+                     struct steering_loss loss)
+{
+    uv_mutex_lock(&steering->lock);
+    steering_loss_add(&order->loss, loss);
+    uv_mutex_unlock(&steering->lock);
+    progress_soon(steering);
 }
 
 void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out,
-                        uint64_t cut)
+                        struct steering_loss loss)
 {
     struct steering *steering = agent->steering;
     struct steering_record *record = find_draining(agent, key);
-    if (!record)
+    if (!record) {
+        if (timed_out)
+            notice_drain(agent, key, &(struct steering_order){STEERING_ORDER_LEAVE, .loss = loss},
+                         "timed-out", (int64_t)loss.cut);
+        steering_set_stay(agent, key, STAY_OVER);
         return;
-    struct steering_order *order = record->order;
-    struct steering_selector *host =
-        steering_table_selector(&steering->table, STEERING_OF_HOST, key->address, nullptr);
-    const bool is_deleted = !steering_find_server(agent, agent->running, key);
-    notice_drain(agent, key, order->kind, timed_out ? "timed-out" : "ended", record->connections);
+    }
+    add_loss(steering, record->order, loss);
+    notice_drain(agent, key, record->order, timed_out ? "timed-out" : "ended", record->connections);
     uv_mutex_lock(&steering->lock);
-    order->drained = true;
-    order->cut = cut < INT32_MAX ? (int32_t)cut : INT32_MAX;
+    record->order->drained = true;
     record->connections = -1;
-    if (host && is_deleted) /* The record goes with the removal. */
-        host->cut += order->cut;
     uv_mutex_unlock(&steering->lock);
-    if (drains_keeps(order))
-        state_file_changed(steering->drains);
-    progress_soon(steering);
+    record->told = uv_hrtime();
+    state_file_changed(steering->drains);
     steering_note(steering, record->service);
-    if (order->leaves)
-        steering_set_order(agent, key, &(struct steering_order){.source = STEERING_OF_REMOVAL},
-                           nullptr, nullptr);
+}
+
+void steering_count_loss(struct agent *agent, const struct steering_key *key,
+                         struct steering_loss loss)
+{
+    const struct steering_record *record = steering_table_find(&agent->steering->table, key);
+    struct steering_order *order = record ? record->order : nullptr;
+    if (!order || order->drained || !(order->leaves || steering_drains(order)))
+        return;
+    add_loss(agent->steering, order, loss);
+    if (!steering_drains(order))
+        notice_drain(agent, key, order, "cancelled", 0);
+}
+
+static void hand_over_to(struct steering *steering, enum steering_source source, const char *word,
+                         struct steering_loss loss)
+{
+    struct steering_selector *selector =
+        steering_table_selector(&steering->table, source, word, nullptr);
+    if (selector)
+        steering_loss_add(&selector->loss, loss);
+}
+
+void drains_hand_over(struct steering *steering, const struct change *change)
+{
+    const struct steering_service *service =
+        steering_table_service(&steering->table, leaf_value(change->before->node, "name"));
+    for (const struct steering_record *at = service ? service->records : nullptr; at;
+         at = at->next_of_service) {
+        if (!at->order || !(at->order->loss.cut || at->order->loss.moved))
+            continue;
+        const struct steering_key key = steering_record_key(at);
+        const struct lyd_node *node = steering_find_in(change->before->node, &key);
+        if (!node || steering_find_in(change->after->node, &key))
+            continue;
+        uv_mutex_lock(&steering->lock);
+        hand_over_to(steering, STEERING_OF_HOST, key.address, at->order->loss);
+        CHILDREN(node, "tag", tag)
+            hand_over_to(steering, STEERING_OF_TAG, lyd_get_value(tag), at->order->loss);
+        uv_mutex_unlock(&steering->lock);
+    }
 }

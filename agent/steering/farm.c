@@ -22,6 +22,7 @@ static void read_state(const struct steering *steering, struct farm_server *serv
     server->order = effect.kind;
     server->order_weight = effect.weight;
     server->drained = effect.drained;
+    server->stay = cover->record ? cover->record->stay : STAY_NONE;
 }
 
 /* @param steering Is locked, or NULL. */
@@ -32,6 +33,7 @@ static void add_server(const struct steering *steering, const struct lyd_node *n
     array_grow(&farm->servers, farm->count, &farm->room, sizeof(*farm->servers));
     struct farm_server *server = &farm->servers[farm->count++];
     *server = (struct farm_server){.configured_weight = (uint32_t)leaf_number_or(node, "weight", 1),
+                                   .is_removed = steering_is_removed(node),
                                    .node = node,
                                    .key = steering_key_of(node, name)};
     if (steering)
@@ -47,7 +49,7 @@ static void add_server(const struct steering *steering, const struct lyd_node *n
 void farm_read(struct agent *agent, const struct lyd_node *server, const char *name,
                struct farm *farm)
 {
-    struct steering *steering = agent->steering;
+    struct steering *steering = agent ? agent->steering : NULL;
     const struct lyd_node *health = child_node(server, "health");
     const struct lyd_node *announce = child_node(server, "announce");
     CLEANUP(cover_clear) struct cover cover = {0};
@@ -65,7 +67,7 @@ void farm_read(struct agent *agent, const struct lyd_node *server, const char *n
         steering ? steering_table_service(&steering->table, name) : NULL;
     farm->was_lost = service && service->quorum_lost && (farm->quorum || service->otherwise);
     CHILDREN(server, "real-server", real)
-        if (!leaf_is(real, "enabled", "false"))
+        if (steering_takes_part(real))
             add_server(steering, real, name, farm, &cover);
     CHILDREN(server, "sorry-server", sorry)
         add_server(steering, sorry, name, farm, &cover);

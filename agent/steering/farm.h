@@ -12,6 +12,7 @@ struct snapshot;
 /**
  * Fill a farm from the node of a virtual server. The servers keep the order of the configuration.
  * Any thread.
+ * @param agent If NULL, the farm has no check results and no orders.
  * @param name The name under which steering knows the servers. The farm borrows it, and the node.
  * @param farm Is all zero, or was filled before. End it with farm_clear().
  */

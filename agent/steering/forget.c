@@ -14,16 +14,6 @@ static bool is_early(const struct steering *steering, bool unconfirmed)
     return unconfirmed && transactions_unsettled(steering->agent->transactions);
 }
 
-/* Who leaves does so until it is configured again, or its virtual server is not. */
-static bool goes_on_leaving(const struct steering *steering, const struct steering_record *record)
-{
-    struct steering_key key = steering_record_key(record);
-    struct steering_key server = {.virtual_server = key.virtual_server};
-    return is_early(steering, record->unconfirmed) ||
-           (steering_is_enabled(steering->agent, &server) &&
-            !steering_is_enabled(steering->agent, &key));
-}
-
 /* The order would otherwise hold again if the same server were configured anew. */
 static void forget_own(struct steering *steering, const struct steering_record *record,
                        enum steering_slot slot)
@@ -41,13 +31,11 @@ static bool check_orders(struct steering *steering, const struct steering_record
     for (enum steering_slot slot = 0; slot < SLOTS; slot++) {
         const struct steering_order *order = record->own[slot];
         const struct steering_target target = steering_slot_target(record, slot);
-        if (!order || (slot == SLOT_REMOVAL
-                           ? goes_on_leaving(steering, record)
-                           : steering_can_hold(agent, agent->running, &target, order) ||
-                                 steering_can_hold(agent, steering_typed(agent), &target, order)))
+        if (!order || steering_can_hold(agent, agent->running, &target, order) ||
+            steering_can_hold(agent, steering_typed(agent), &target, order))
             continue;
         /* The rollback of a pending commit brings the server back, which must keep its orders. */
-        if (slot != SLOT_REMOVAL && confirmed_is_pending(agent->confirmed))
+        if (confirmed_is_pending(agent->confirmed))
             may_return = true;
         else
             forget_own(steering, record, slot);
@@ -238,6 +226,11 @@ void steering_forget_unchecked(struct agent *agent)
 void steering_transaction_ended(void *arg, const struct change_set *changes)
 {
     struct steering *steering = arg;
+    for (size_t i = 0; changes && steering->table.ordered && i < changes->count; i++) {
+        const struct change *change = &changes->changes[i];
+        if (change->before && change->after && !strcmp(change->unit->path, STEERING_SERVERS))
+            drains_hand_over(steering, change);
+    }
     if (changes) {
         steering_maintain(steering, changes, false);
         steering_forget(steering, changes);

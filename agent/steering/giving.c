@@ -100,12 +100,22 @@ static void plan_server(struct giving *giving, const struct steering_key *key, b
     }
 }
 
+bool giving_can_reach(const struct giving *giving, const struct steering_key *key)
+{
+    const struct agent *agent = giving->steering->agent;
+    if (agent->running == agent->intended || steering_takes_out(giving->order.kind))
+        return true;
+    const struct lyd_node *node = steering_find_server(agent, agent->running, key);
+    return !steering_is_removed(node) || (leaf_is(node, "removal", "disabled") &&
+                                          !child_node(lyd_parent(node), "graceful-removal"));
+}
+
 static void plan_servers(struct giving *giving)
 {
     const bool has_older = shared_orders_find_older(giving->steering);
     for (size_t i = 0; i < giving->selection.count; i++) {
         const struct steering_key key = steering_order_key(giving->selection.servers[i]);
-        if (steering_get_order(giving->steering->agent, &key, STEERING_OF_REMOVAL).is_graceful)
+        if (!giving_can_reach(giving, &key))
             continue;
         plan_server(giving, &key, has_older);
         giving->count++;

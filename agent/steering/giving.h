@@ -49,6 +49,12 @@ void giving_edit(struct giving *giving, const struct steering_target *target,
 /** Add the changes by which the call's order replaces those of its sort. */
 void giving_plan(struct giving *giving);
 
+/**
+ * Return whether a server takes the call's order. A server that is deleted, or leaves by the
+ * setting graceful-removal, takes only a drain or a force-down.
+ */
+[[nodiscard]] bool giving_can_reach(const struct giving *giving, const struct steering_key *key);
+
 /** Carry the changes out, and go on to the reply. */
 void giving_store(struct giving *giving);
 

@@ -38,7 +38,6 @@ void hosts_follow(struct steering *steering, const char *address, enum order_cau
     if (host) {
         host->told = cause == ORDER_STORED;
         host->question = host->told ? 0 : progress_ask(steering);
-        host->cut = 0;
     }
     uv_mutex_unlock(&steering->lock);
     workplaces_announce_drain_change(steering);
@@ -46,7 +45,7 @@ void hosts_follow(struct steering *steering, const char *address, enum order_cau
     progress_soon(steering);
 }
 
-/* `sum` of the result is of this node alone, except for its `cut`. */
+/* `sum` of the result is of this node alone, except for its `loss`. */
 static struct host_progress look_at(const struct steering *steering, const char *address)
 {
     struct host_progress progress = {.sum.drained = !workplaces_busy(steering, address)};
@@ -57,7 +56,7 @@ static struct host_progress look_at(const struct steering *steering, const char 
         progress.all++;
         const struct drain_progress real = progress_of_real(steering, record);
         progress.drained += real.drained;
-        progress.sum.cut += real.cut;
+        steering_loss_add(&progress.sum.loss, real.loss);
         progress.sum.drained &= !steering_drains(order);
         if (steering_drains(order) && record->connections > 0)
             progress.sum.connections += record->connections;
@@ -65,28 +64,21 @@ static struct host_progress look_at(const struct steering *steering, const char 
     return progress;
 }
 
-struct host_progress hosts_progress(const struct steering *steering,
-                                    const struct steering_selector *host)
+struct host_progress hosts_own_progress(const struct steering *steering,
+                                        const struct steering_selector *host)
 {
     struct host_progress progress = look_at(steering, host->word);
-    progress.sum.cut += host->cut;
-    progress_of_group(steering, ORDER_ON_HOST, host->word, host->question,
-                      !term_rest(host->drain->since, host->drain->until), &progress.sum);
+    steering_loss_add(&progress.sum.loss, host->loss);
     return progress;
 }
 
-json_t *hosts_list_draining(const struct steering *steering, json_t *cut)
+struct host_progress hosts_progress(const struct steering *steering,
+                                    const struct steering_selector *host)
 {
-    json_t *hosts = json_object();
-    for (const struct steering_selector *host = nullptr;
-         (host = hosts_next_drain(steering, host));) {
-        const struct drain_progress own = look_at(steering, host->word).sum;
-        if (!own.drained)
-            json_object_set_new(hosts, host->word, json_integer(own.connections));
-        if (host->cut)
-            json_object_set_new(cut, host->word, json_integer(own.cut + host->cut));
-    }
-    return hosts;
+    struct host_progress progress = hosts_own_progress(steering, host);
+    progress_of_group(steering, ORDER_ON_HOST, host->word, host->question,
+                      !term_rest(host->drain->since, host->drain->until), &progress.sum);
+    return progress;
 }
 
 static void notify_drained(const struct steering *steering, const struct steering_selector *host,

@@ -119,6 +119,8 @@ struct steering {
     struct snapshot *expected;           /**< See underway_expect_commit(). A reference, or NULL. */
     uint64_t expected_until;             /**< By uv_now(). */
     struct member_drain *member_drain;   /**< The drains of this member's maintenance. Owned. */
+    struct removed *removed;             /**< See removed.h. Owned. */
+    size_t staying;                      /**< The number of records with a stay. */
     struct replies replies;
     /**
      * The operators' orders on real servers and hosts, as shared with the device group. NULL until
@@ -209,6 +211,12 @@ bool drains_keeps(const struct steering_order *order);
 /** Take an order in force from before a restart or a rename, until cover.c derives it anew. */
 void drains_recall(struct steering *steering, const struct steering_key *key,
                    const struct steering_order *order);
+
+/**
+ * Add the losses of the servers that a change of a virtual server takes away to the drains of their
+ * hosts and tags.
+ */
+void drains_hand_over(struct steering *steering, const struct change *change);
 
 /* The following functions are in state.c. Any thread. */
 
@@ -337,12 +345,9 @@ struct host_progress hosts_progress(const struct steering *steering,
  */
 void hosts_check(struct steering *steering);
 
-/**
- * Return a JSON object of the hosts that still drain on this node, with their connections. Return
- * NULL if out of memory.
- * @param[out] cut Gets the cut connections of each host that has lost some on a deleted server.
- */
-json_t *hosts_list_draining(const struct steering *steering, json_t *cut);
+/** Like hosts_progress(), but only `loss` of the sum has what other members report. */
+struct host_progress hosts_own_progress(const struct steering *steering,
+                                        const struct steering_selector *host);
 
 /** Add the state of all host drains to the YANG container host-orders. Any thread. */
 void hosts_read(struct steering *steering, struct lyd_node *node);
@@ -423,7 +428,11 @@ const struct lyd_node *steering_find_virtual(const struct agent *agent, const ch
 /** Return the key under which a real server or a sorry server has its orders. Any thread. */
 struct steering_key steering_order_key(const struct lyd_node *node);
 
-/** Return the real server of such a key in a snapshot, or else its sorry server, or NULL. */
+/** Return the real server of such a key in a virtual server, or else its sorry server, or NULL. */
+const struct lyd_node *steering_find_in(const struct lyd_node *server,
+                                        const struct steering_key *key);
+
+/** Likewise in a snapshot. */
 const struct lyd_node *steering_find_server(const struct agent *agent,
                                             const struct snapshot *snapshot,
                                             const struct steering_key *key);
@@ -470,10 +479,10 @@ struct steering_record *steering_record_for(struct steering *steering,
  */
 struct steering_order steering_order_in(const struct lyd_node *real);
 
-/**
- * Return whether the server that `key` identifies is configured and enabled, and this node serves
- * its virtual server.
- */
-bool steering_is_enabled(struct agent *agent, const struct steering_key *key);
+/** Return the removed one of a server and its twin, or NULL. `node` may be NULL. Any thread. */
+const struct lyd_node *steering_find_removed(const struct lyd_node *node);
+
+/** Return the order of a removed server. Its `until` counts from the time 0. Any thread. */
+struct steering_order steering_removal_in(const struct lyd_node *node);
 
 #endif

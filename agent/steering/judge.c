@@ -6,7 +6,17 @@
 #include "base/alloc.h"
 #include "base/cleanup.h"
 
-enum { STANDS_BY, FORCED_UP, FORCED_DOWN, DRAINING, DRAINED, WEIGHTED, HOST_DRAIN, TAG_ORDER };
+enum {
+    STANDS_BY,
+    FORCED_UP,
+    FORCED_DOWN,
+    DRAINING,
+    DRAINED,
+    WEIGHTED,
+    HOST_DRAIN,
+    TAG_ORDER,
+    BACKUP_SERVES
+};
 
 static const struct condition_kind kinds[] = {
     [STANDS_BY] = {"stand-by", "stands by", .nature = CONDITION_ORDERED, .readiness = READINESS_NOT,
@@ -18,6 +28,7 @@ static const struct condition_kind kinds[] = {
     [WEIGHTED] = {"override-weight", "override-weight", .nature = CONDITION_ORDERED},
     [HOST_DRAIN] = {"host-drain", "drain", .nature = CONDITION_ORDERED},
     [TAG_ORDER] = {"tag-order", "order of a tag", .nature = CONDITION_ORDERED},
+    [BACKUP_SERVES] = {"backup-still-serves", "still serves", .nature = CONDITION_PENDING},
 };
 
 const struct condition_table steering_conditions = CONDITION_TABLE(kinds);
@@ -60,6 +71,19 @@ void steering_judge_real(const struct steering_key *key, const struct steering_o
         judgement, kind, resource, "%s%s by %s%s%s.", phrases[kind], name_target(order->source),
         order->source == STEERING_OF_SETTING || !*order->owner ? "the configuration" : order->owner,
         *order->reason ? ": " : "", order->reason);
+}
+
+void steering_judge_backup(const struct steering_key *key, struct judgement *judgement)
+{
+    AUTO_FREE char *resource =
+        xformat("/noria-virtual-server:virtual-servers/virtual-server[name='%s']"
+                "/sorry-server[address='%s'][port='%" PRIu16 "']",
+                key->virtual_server, key->address, key->port);
+    judgement_add(
+        judgement, BACKUP_SERVES, resource,
+        "The backup pool still serves some of its earlier clients, for at most %d s after "
+        "the real servers' return.",
+        STEERING_LEAVE_SECONDS);
 }
 
 void steering_judge_host(const char *address, const struct steering_order *order,

@@ -35,4 +35,7 @@ void steering_judge_host(const char *address, const struct steering_order *order
 void steering_judge_tag(const char *tag, const struct steering_order *order,
                         struct judgement *judgement);
 
+/** Add the note on a backup that stays for its clients although the real servers have returned. */
+void steering_judge_backup(const struct steering_key *key, struct judgement *judgement);
+
 #endif

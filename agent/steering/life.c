@@ -8,6 +8,7 @@
 #include "agent/steering/internal.h"
 #include "agent/steering/member_drain.h"
 #include "agent/steering/questions.h"
+#include "agent/steering/removed.h"
 #include "agent/steering/underway.h"
 #include "agent/transaction/transaction.h"
 #include "base/clock.h"
@@ -77,7 +78,8 @@ void steering_start(struct agent *agent)
     steering->turn.data = steering;
     steering->look = timer_new(&agent->loop, steering);
     /* The clock makes the questions higher than those from before a restart. */
-    steering->progress = (struct group_progress){.question = clock_now(), .due = true};
+    steering->progress =
+        (struct group_progress){.question = clock_now(), .started = uv_hrtime(), .due = true};
     agent->steering = steering;
     steering->ways = ways_open(agent->options.run_dir);
     serving_open(steering);
@@ -86,6 +88,7 @@ void steering_start(struct agent *agent)
     steering->starting = true;
     steering_orders_open(steering);
     drains_open(steering);
+    removed_open(steering);
     steering->verdicts =
         state_file_open(&verdicts, &agent->loop, agent->options.state_dir, steering);
     steering_forget(steering, NULL);
@@ -117,6 +120,7 @@ void steering_stop(struct agent *agent)
     waits_stop(steering);
     replies_send(steering);
     serving_close(steering);
+    removed_close(steering);
     steering_orders_close(steering);
     shared_orders_close(steering);
     underway_clear(steering);

@@ -58,15 +58,20 @@ void notice_selection(struct agent *agent, const struct steering_target *target,
 }
 
 void notice_drain(struct agent *agent, const struct steering_key *key,
-                  enum steering_order_kind kind, const char *event, int64_t connections)
+                  const struct steering_order *order, const char *event, int64_t connections)
 {
+    const struct steering_loss loss = order->loss;
+    const char *kind = steering_order_name(order->kind);
     log_info(AREA_STEERING, "%s, %s port %u: %s: %s, %" PRId64 " connections left",
-             key->virtual_server, key->address, (unsigned)key->port, steering_order_name(kind),
-             event, connections);
+             key->virtual_server, key->address, (unsigned)key->port, kind, event, connections);
     struct lyd_node *notice = begin(agent, "drain-progress", key);
     notice_add_nonempty(notice, "event", event);
-    notice_add_nonempty(notice, "kind", steering_order_name(kind));
+    notice_add_nonempty(notice, "kind", kind);
     if (connections >= 0)
         notice_add_number(notice, "connections-left", connections);
+    if (loss.cut)
+        notice_add_number(notice, "connections-cut", (int64_t)loss.cut);
+    if (loss.moved)
+        notice_add_number(notice, "flows-moved", (int64_t)loss.moved);
     event_emit(agent, notice);
 }

@@ -34,6 +34,6 @@ void notice_selection(struct agent *agent, const struct steering_target *target,
  * @param connections The number of remaining connections, or -1 if it is unknown.
  */
 void notice_drain(struct agent *agent, const struct steering_key *key,
-                  enum steering_order_kind kind, const char *event, int64_t connections);
+                  const struct steering_order *order, const char *event, int64_t connections);
 
 #endif

@@ -65,11 +65,10 @@ static enum outcome read_order(struct giving *giving)
 static enum outcome check_server(struct giving *giving)
 {
     const struct steering_key key = target_key(&giving->target);
-    if (!key.address || leaf_flag(giving->call->request, "only-wait") ||
-        !steering_get_order(giving->steering->agent, &key, STEERING_OF_REMOVAL).is_graceful)
+    if (!key.address || giving_can_reach(giving, &key))
         return DONE;
     return refuse(&giving->call->error, TAG_IN_USE, nullptr,
-                  "%s port %u is not enabled any more and leaves gracefully: enable it first.",
+                  "%s port %u is removed, and stays only for its clients: add or enable it first.",
                   key.address, (unsigned)key.port);
 }
 
@@ -169,6 +168,7 @@ static void run_order(struct backend *backend, struct backend_call *call)
     *giving = (struct giving){call, backend->agent->steering, .target = read_target(call->request)};
     giving->is_wide = target_selects(&giving->target) && selection_may_be_wide(call);
     selection_find(backend->schema, call->running, &giving->target, &giving->selection);
+    selection_add_deleted(backend->agent, call->running, &giving->target, &giving->selection);
     const enum outcome outcome = read_order(giving);
     if (outcome != DONE)
         giving_end(giving, outcome);

@@ -17,7 +17,7 @@ enum : uint32_t {
     CONFIGURED = 2,
     TIES = 4,
     HOST = 8,
-    YIELDS = 16, /* The removal is not graceful. */
+    /* Release 0.8.0 has used the mark 16. */
     BY_TAG = 32,
     BY_ADDRESS = 64,
     PRECEDES_SETTING = 128,
@@ -57,19 +57,18 @@ static uint32_t marks_of(const struct steering_order *order)
     const uint32_t copy = order->source == STEERING_OF_TAG ? BY_TAG : BY_ADDRESS;
     return (order->drained ? DRAINED : 0) | (order->ties ? TIES : 0) |
            (order->source == STEERING_OF_SETTING ? CONFIGURED : 0) |
-           (order->kind == STEERING_ORDER_LEAVE && !order->is_graceful ? YIELDS : 0) |
            (order->precedes_setting ? PRECEDES_SETTING : 0) |
            (order->is_copy ? copy | (uint32_t)order->tag_hash << TAG_SHIFT : 0);
 }
 
 struct order steering_general_order(enum order_scope scope, const struct steering_order *order)
 {
-    struct order general = {.kind = order->kind,
-                            .value =
-                                order->kind == STEERING_ORDER_WEIGHT ? order->weight : order->cut,
-                            .marks = marks_of(order),
-                            .since = order->since,
-                            .until = order->until};
+    struct order general = {
+        .kind = order->kind,
+        .value = order->kind == STEERING_ORDER_WEIGHT ? order->weight : (int32_t)order->loss.cut,
+        .marks = marks_of(order),
+        .since = order->since,
+        .until = order->until};
     if (scope == ORDER_ON_HOST) {
         general.kind = order->kind ? HOST_DRAIN : HOST_NONE;
         general.marks = (order->ties ? HOST_TIES : 0) |
@@ -102,13 +101,12 @@ struct steering_order steering_own_order(enum order_scope scope, const struct or
         return order;
     }
     order.kind = (enum steering_order_kind)general->kind;
-    order.source = source_of(marks);
+    order.source = order.kind == STEERING_ORDER_LEAVE ? STEERING_OF_REMOVAL : source_of(marks);
     order.weight = order.kind == STEERING_ORDER_WEIGHT ? general->value : 0;
     order.drained = marks & DRAINED;
-    order.cut = order.drained ? general->value : 0;
+    order.loss.cut = order.drained ? (uint32_t)general->value : 0;
     order.ties = marks & TIES;
     order.is_team = marks & BY_ADDRESS;
-    order.is_graceful = order.kind == STEERING_ORDER_LEAVE && !(marks & YIELDS);
     order.precedes_setting = marks & PRECEDES_SETTING;
     order.is_copy = marks & (BY_TAG | BY_ADDRESS);
     order.tag_hash = (uint16_t)(marks >> TAG_SHIFT);
@@ -121,7 +119,7 @@ static enum steering_slot slot_of(const struct steering_target *target)
 {
     if (target->source == STEERING_OF_SERVER)
         return target->is_weight ? SLOT_WEIGHT : SLOT_SERVICE;
-    return target->source == STEERING_OF_REMOVAL ? SLOT_REMOVAL : SLOT_POOL;
+    return SLOT_POOL;
 }
 
 struct steering_target steering_slot_target(const struct steering_record *record,
@@ -130,8 +128,8 @@ struct steering_target steering_slot_target(const struct steering_record *record
     const struct steering_key key = steering_record_key(record);
     struct steering_target target = target_of_key(&key);
     target.is_weight = slot == SLOT_WEIGHT;
-    if (slot >= SLOT_REMOVAL)
-        target.source = slot == SLOT_REMOVAL ? STEERING_OF_REMOVAL : STEERING_OF_POOL;
+    if (slot == SLOT_POOL)
+        target.source = STEERING_OF_POOL;
     return target;
 }
 
@@ -160,6 +158,8 @@ static void enter(struct steering *steering, const struct steering_target *targe
         struct steering_selector *selector = steering_table_add_selector(
             table, target->source, target->word, target->virtual_server);
         steering_order_assign(target->is_weight ? &selector->weight : &selector->drain, order);
+        if (!target->is_weight)
+            selector->loss = (struct steering_loss){};
         if (!selector->drain && !selector->weight)
             steering_table_remove_selector(table, selector);
     } else {
@@ -175,23 +175,22 @@ static void enter(struct steering *steering, const struct steering_target *targe
 /*
  * Release 0.8.0 had one order for each server, in the file "orders". That could be a copy of the
  * setting or of the host's drain, a removal, or the compute pool's order. Take over its progress,
- * and move the last two to their own places.
+ * and move the last one to its own place. removed.c makes a row for a removal.
  * @return Whether the line is an operator's order for this server, and so stays in that file.
  */
 static bool migrate(struct steering *steering, const struct steering_key *key,
                     const struct order *general, struct steering_order order)
 {
-    if (drains_keeps(&order))
+    if (drains_keeps(&order)) {
         drains_recall(steering, key, &order);
-    if (general->marks & (CONFIGURED | HOST))
+        steering_table_find(&steering->table, key)->is_of_release = true;
+    }
+    if (general->marks & (CONFIGURED | HOST) || order.kind == STEERING_ORDER_LEAVE)
         return false;
-    struct steering_target target = target_of_key(key);
-    if (order.kind == STEERING_ORDER_LEAVE)
-        target.source = STEERING_OF_REMOVAL;
-    else if (!strcmp(order.owner, STEERING_POOL_OWNER))
-        target.source = STEERING_OF_POOL;
-    else
+    if (strcmp(order.owner, STEERING_POOL_OWNER) != 0)
         return true;
+    struct steering_target target = target_of_key(key);
+    target.source = STEERING_OF_POOL;
     orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, general, nullptr,
                nullptr);
     return false;
@@ -239,7 +238,7 @@ static bool hold(struct steering *steering, enum order_scope scope, const char *
         order.is_team = target_selects(&target) && target.virtual_server;
     }
     order.drained = false;
-    order.cut = 0;
+    order.loss.cut = 0;
     enter(steering, &target, &order);
     if (cause == ORDER_ENDED)
         shared_orders_note_end(steering, scope, name, false);
@@ -333,39 +332,27 @@ void steering_drop_order(struct steering *steering, const struct steering_target
     enter(steering, target, &(struct steering_order){0});
 }
 
-/* The agent's own orders. */
+/* The compute pool's orders. */
 
-struct steering_order steering_get_order(const struct agent *agent, const struct steering_key *key,
-                                         enum steering_source source)
+struct steering_order steering_get_pool_order(const struct agent *agent,
+                                              const struct steering_key *key)
 {
-    struct steering_target target = target_of_key(key);
-    target.source = source;
-    const struct steering_order *order = steering_find_order(agent->steering, &target);
-    return order ? *order : (struct steering_order){.source = source};
+    const struct steering_record *record = steering_table_find(&agent->steering->table, key);
+    return record && record->own[SLOT_POOL] ? *record->own[SLOT_POOL]
+                                            : (struct steering_order){.source = STEERING_OF_POOL};
 }
 
-void steering_set_order(struct agent *agent, const struct steering_key *key,
-                        const struct steering_order *order,
-                        void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+void steering_set_pool_order(struct agent *agent, const struct steering_key *key,
+                             const struct steering_order *order)
 {
     struct steering *steering = agent->steering;
-    struct steering_record *record = steering_record_for(steering, key);
-    CLEANUP(error_clear) struct error error = {0};
-    if (!record && done)
-        done(arg,
-             refuse(&error, TAG_DATA_MISSING, nullptr,
-                    "There is no real server %s:%u of a virtual server %s.", key->address,
-                    (unsigned)key->port, key->virtual_server),
-             &error);
+    const struct steering_record *record = steering_record_for(steering, key);
     if (!record)
         return;
-    /* A server leaves before running shows that it is gone. */
-    if (order->kind == STEERING_ORDER_LEAVE)
-        record->unconfirmed = steering_is_unconfirmed(steering);
-    struct steering_target target = target_of_key(key);
-    target.source = order->source;
+    const struct steering_target target = steering_slot_target(record, SLOT_POOL);
     const struct order general = steering_general_order(ORDER_ON_MORE, order);
-    orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, &general, done, arg);
+    orders_set(steering->stored[ORDER_ON_MORE], target_name(&target).text, &general, nullptr,
+               nullptr);
     cover_follow_server(steering, key, nullptr);
 }
 

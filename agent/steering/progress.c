@@ -3,7 +3,8 @@
  *
  *     {"reals": {TARGET: N}, "hosts": {ADDRESS: N}, "question": N, "answers": {MEMBER: N}}
  *
- * Its "cut": {TARGET: N} has the finished drains whose deadline has cut connections.
+ * Its "cut" and "moved", each {TARGET: N}, have what drains and removals have lost. stays.h adds
+ * two more objects.
  *
  * A drain that a report lacks has either ended, or not begun yet. So each drain that begins raises
  * the sender's question, and a report counts for that drain only if it answers the question. The
@@ -13,6 +14,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
@@ -20,11 +22,15 @@
 #include "agent/readiness/assess.h"
 #include "agent/steering/connection_sync.h"
 #include "agent/steering/internal.h"
+#include "agent/steering/stays.h"
 
 #define INSTANCES "/noria-vrrp:vrrp/instance"
 
 /* How often the connections and the members are looked at, while there is any drain. */
 #define LOOK_MS 1000
+
+/* How long after its start a member counts on the reports of the others. */
+constexpr uint64_t FIRST_REPORT_NS = 30'000'000'000;
 
 static const char *const keys[] = {[ORDER_ON_HOST] = "hosts", [ORDER_ON_REAL] = "reals"};
 
@@ -94,25 +100,49 @@ static void follow_members(struct steering *steering)
 
 /* Reporting. */
 
+static void add_loss(json_t *report, const char *target, struct steering_loss loss)
+{
+    if (loss.cut)
+        json_object_set_new(json_object_get(report, "cut"), target,
+                            json_integer((json_int_t)loss.cut));
+    if (loss.moved)
+        json_object_set_new(json_object_get(report, "moved"), target,
+                            json_integer((json_int_t)loss.moved));
+}
+
 /* Add the real servers that drain. Return whether any has a drain, even a finished one. */
-static bool list_reals(const struct steering *steering, json_t *reals, json_t *cut)
+static bool list_reals(const struct steering *steering, json_t *report)
 {
     char target[ORDER_TARGET_SIZE];
     bool any = false;
     EACH_ORDERED(&steering->table, record) {
-        if (record->order->kind != STEERING_ORDER_DRAIN)
-            continue;
-        any = true;
-        if (record->order->drained && !record->order->cut)
+        const struct steering_order *order = record->order;
+        const bool drains = order->kind == STEERING_ORDER_DRAIN && !order->drained;
+        any |= order->kind == STEERING_ORDER_DRAIN;
+        if (!drains && !order->loss.cut && !order->loss.moved)
             continue;
         const struct steering_key key = steering_record_key(record);
         steering_target_of_key(&key, target);
-        if (!record->order->drained)
-            json_object_set_new(reals, target, json_integer(record->connections));
-        else
-            json_object_set_new(cut, target, json_integer(record->order->cut));
+        if (drains)
+            json_object_set_new(json_object_get(report, keys[ORDER_ON_REAL]), target,
+                                json_integer(record->connections));
+        add_loss(report, target, order->loss);
     }
     return any;
+}
+
+/* Add the hosts that drain. Return whether any has a drain, even a finished one. */
+static bool list_hosts(const struct steering *steering, json_t *report)
+{
+    for (const struct steering_selector *host = NULL; (host = hosts_next_drain(steering, host));) {
+        const struct drain_progress own = hosts_own_progress(steering, host).sum;
+        if (!own.drained)
+            json_object_set_new(json_object_get(report, keys[ORDER_ON_HOST]), host->word,
+                                json_integer(own.connections));
+        if (host->loss.cut || host->loss.moved)
+            add_loss(report, host->word, own.loss);
+    }
+    return hosts_next_drain(steering, NULL);
 }
 
 static json_t *list_answers(const struct group_progress *progress)
@@ -138,16 +168,46 @@ json_t *progress_turn(struct steering *steering)
     follow_members(steering);
     if (!progress->peer_count)
         return NULL;
-    json_t *reals = json_object(), *cut = json_object();
-    if (list_reals(steering, reals, cut) || hosts_next_drain(steering, NULL))
+    const bool has_adopted = stays_adopt(steering);
+    json_t *report = json_pack("{s{} s{} s{} s{} sI so}", "cut", "moved", keys[ORDER_ON_REAL],
+                               keys[ORDER_ON_HOST], "question", (json_int_t)progress->question,
+                               "answers", list_answers(progress));
+    const bool has_reals = list_reals(steering, report), has_hosts = list_hosts(steering, report);
+    if (stays_report(steering, report) || has_reals || has_hosts || has_adopted)
         uv_timer_start(steering->look, on_timer, LOOK_MS, 0);
-    json_t *report = json_pack("{so so so sI so}", "cut", cut, keys[ORDER_ON_REAL], reals,
-                               keys[ORDER_ON_HOST], hosts_list_draining(steering, cut), "question",
-                               (json_int_t)progress->question, "answers", list_answers(progress));
     const bool same = json_equal(report, progress->sent);
     json_decref(progress->sent);
     progress->sent = report;
     return same ? NULL : report;
+}
+
+static void raise_to(uint64_t *count, const json_t *counts, const char *target)
+{
+    const json_int_t other = json_integer_value(json_object_get(counts, target));
+    if (other > 0 && (uint64_t)other > *count)
+        *count = (uint64_t)other;
+}
+
+static void raise_loss(struct steering_loss *loss, const json_t *report, const char *target)
+{
+    raise_to(&loss->cut, json_object_get(report, "cut"), target);
+    raise_to(&loss->moved, json_object_get(report, "moved"), target);
+}
+
+/* The other member may forget a removed server before this one has finished with it. */
+static void keep_losses(struct steering *steering, const json_t *report)
+{
+    char target[ORDER_TARGET_SIZE];
+    if (!json_object_size(json_object_get(report, "cut")) &&
+        !json_object_size(json_object_get(report, "moved")))
+        return;
+    EACH_ORDERED(&steering->table, record) {
+        const struct steering_key key = steering_record_key(record);
+        if (!record->order->leaves)
+            continue;
+        steering_target_of_key(&key, target);
+        raise_loss(&record->order->loss, report, target);
+    }
 }
 
 void progress_take(struct steering *steering, uint32_t sender, json_t *report)
@@ -160,6 +220,7 @@ void progress_take(struct steering *steering, uint32_t sender, json_t *report)
     if (!peer)
         return;
     uv_mutex_lock(&steering->lock);
+    keep_losses(steering, report);
     json_decref(peer->report);
     peer->report = json_incref(report);
     peer->answered = answered > peer->answered ? answered : peer->answered;
@@ -259,7 +320,7 @@ enum master_progress progress_of_master(const struct steering *steering,
                                         const struct steering_key *key)
 {
     const struct steering_record *record = steering_table_find(&steering->table, key);
-    return record->order->kind == STEERING_ORDER_DRAIN
+    return record->order->kind == STEERING_ORDER_DRAIN && !record->order->leaves
                ? ask_masters(steering, steering_find_virtual(steering->agent, key->virtual_server),
                              record)
                : MASTER_NONE;
@@ -270,6 +331,42 @@ bool progress_is_standby(const struct steering *steering, const struct lyd_node 
     return ask_masters(steering, server, NULL) != MASTER_NONE;
 }
 
+bool progress_follows_master(const struct steering *steering, const struct steering_key *key)
+{
+    return !shared_orders_find_older(steering) &&
+           progress_is_standby(steering,
+                               steering_find_virtual(steering->agent, key->virtual_server));
+}
+
+bool progress_has_company(const struct steering *steering)
+{
+    return steering->progress.peer_count;
+}
+
+bool progress_awaits_reports(const struct steering *steering)
+{
+    const struct group_progress *progress = &steering->progress;
+    for (size_t i = 0; i < progress->peer_count; i++)
+        if (!progress->peers[i].report)
+            return uv_hrtime() - progress->started < FIRST_REPORT_NS;
+    return false;
+}
+
+int64_t progress_count_elsewhere(const struct steering *steering, const struct steering_key *key)
+{
+    char target[ORDER_TARGET_SIZE];
+    uint64_t most = 0;
+    steering_target_of_key(key, target);
+    for (size_t i = 0; i < steering->progress.peer_count; i++) {
+        const struct progress_peer *peer = &steering->progress.peers[i];
+        if (!peer->heard)
+            continue;
+        raise_to(&most, json_object_get(peer->report, keys[ORDER_ON_REAL]), target);
+        raise_to(&most, json_object_get(peer->report, "stays"), target);
+    }
+    return (int64_t)most;
+}
+
 void progress_of_group(const struct steering *steering, enum order_scope scope, const char *target,
                        int64_t question, bool overdue, struct drain_progress *progress)
 {
@@ -277,10 +374,8 @@ void progress_of_group(const struct steering *steering, enum order_scope scope, 
     for (size_t i = 0; i < steering->progress.peer_count; i++) {
         const struct progress_peer *peer = &steering->progress.peers[i];
         const json_t *left = json_object_get(json_object_get(peer->report, keys[scope]), target);
-        const int64_t cut =
-            json_integer_value(json_object_get(json_object_get(peer->report, "cut"), target));
-        if (peer->answered >= question && cut > progress->cut)
-            progress->cut = cut;
+        if (peer->answered >= question)
+            raise_loss(&progress->loss, peer->report, target);
         if (has_finished(peer, scope, target, question))
             continue;
         *(peer->heard ? &progress->draining : &progress->unheard) |= UINT32_C(1) << i;
@@ -299,20 +394,24 @@ struct drain_progress progress_of_real(const struct steering *steering,
     const struct steering_order *order = record->order;
     const bool drains = steering_drains(order);
     struct drain_progress progress = {!drains, .connections = drains ? record->connections : -1,
-                                      .cut = order->cut};
+                                      .loss = order->loss};
     char target[ORDER_TARGET_SIZE];
     steering_target_of_key(&key, target);
     if (order->kind == STEERING_ORDER_DRAIN)
         progress_of_group(steering, ORDER_ON_REAL, target, record->question,
                           !term_rest(order->since, order->until), &progress);
+    if (order->leaves && drains && progress_count_elsewhere(steering, &key))
+        progress.connections = MAX(progress.connections, progress_count_elsewhere(steering, &key));
     return progress;
 }
 
 void progress_add_members(const struct steering *steering, const struct drain_progress *progress,
                           struct lyd_node *parent)
 {
-    if (progress->cut > 0)
-        state_add_number(parent, "connections-cut", (uint64_t)progress->cut);
+    if (progress->loss.cut)
+        state_add_number(parent, "connections-cut", progress->loss.cut);
+    if (progress->loss.moved)
+        state_add_number(parent, "flows-moved", progress->loss.moved);
     if (progress->draining_here)
         state_add(parent, "draining-member", steering->progress.self);
     for (size_t i = 0; i < steering->progress.peer_count; i++)

@@ -18,9 +18,8 @@
 
 #include "agent/group/group.h"
 #include "agent/steering/order_book.h"
+#include "agent/steering/steering.h"
 
-struct steering;
-struct steering_key;
 struct steering_record;
 
 /** What this node knows about another member's drains. */
@@ -39,6 +38,7 @@ struct group_progress {
     char self[GROUP_NAME_SIZE]; /**< This node's name, or "" outside a group. */
     int64_t question;           /**< The number of the last question. */
     json_t *sent;               /**< This node's last report, or NULL. Owned. */
+    uint64_t started;           /**< When the agent started, by uv_hrtime(). */
     bool due;                   /**< The next turn must look at the drains and the members. */
 };
 
@@ -48,7 +48,7 @@ struct drain_progress {
     int64_t connections;        /**< -1 if no member has counted them. */
     uint32_t draining, unheard; /**< Bit N stands for peers[N]. */
     bool draining_here;
-    int64_t cut; /**< The connections that the deadline has cut. */
+    struct steering_loss loss;
 };
 
 /**
@@ -99,6 +99,24 @@ enum master_progress progress_of_master(const struct steering *steering,
 
 /** Return whether other members are the VRRP masters of all addresses of a virtual server. */
 bool progress_is_standby(const struct steering *steering, const struct lyd_node *server);
+
+/** Likewise for a server's virtual server, if the masters report the servers that stay (stays.h).
+ */
+[[nodiscard]] bool progress_follows_master(const struct steering *steering,
+                                           const struct steering_key *key);
+
+/** Return whether this node has other members. */
+[[nodiscard]] bool progress_has_company(const struct steering *steering);
+
+/** Return whether the agent has just started, and another member has yet to report. */
+[[nodiscard]] bool progress_awaits_reports(const struct steering *steering);
+
+/**
+ * Return the most clients that another member reports for a server that drains or stays. Core
+ * thread, or with steering->lock held.
+ */
+[[nodiscard]] int64_t progress_count_elsewhere(const struct steering *steering,
+                                               const struct steering_key *key);
 
 /** Add the leaves of the grouping drain-members. Any thread, with steering->lock held. */
 void progress_add_members(const struct steering *steering, const struct drain_progress *progress,

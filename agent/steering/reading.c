@@ -54,7 +54,7 @@ bool steering_knows(struct agent *agent, const struct lyd_node *server, const ch
     bool known = table->wide.count || table->teams.count || steering_table_service(table, name);
     uv_mutex_unlock(&steering->lock);
     CHILDREN(known ? NULL : server, "real-server", real)
-        known |= child_node(real, "maintenance") != NULL;
+        known |= child_node(real, "maintenance") || steering_is_removed(real);
     return known;
 }
 
@@ -85,7 +85,7 @@ void steering_orders(struct agent *agent, const char *virtual_server, struct ste
         steering_table_service(&steering->table, virtual_server);
     for (const struct steering_record *record = service ? service->records : NULL; record;
          record = record->next_of_service) {
-        if (!record->order)
+        if (!record->order && !record->stay)
             continue;
         struct steering_row row = {.port = record->port};
         snprintf(row.address, sizeof(row.address), "%s", record->address);
@@ -98,7 +98,8 @@ void steering_orders(struct agent *agent, const char *virtual_server, struct ste
 static bool has_order(const struct steering_service *service, enum steering_order_kind kind)
 {
     const struct steering_record *record = service->records;
-    while (record && (!record->order || (kind && record->order->kind != kind)))
+    while (record &&
+           (kind ? !record->order || record->order->kind != kind : !record->order && !record->stay))
         record = record->next_of_service;
     return record;
 }
@@ -115,7 +116,7 @@ void steering_ordered(struct agent *agent, enum steering_order_kind kind, char *
     const struct steering_table *table = &steering->table;
     const struct steering_service *at = NULL;
     *names = xcalloc(table->services.count + 1, sizeof(**names));
-    while (table->ordered && (at = hash_table_next(&table->services, at)))
+    while ((table->ordered || steering->staying) && (at = hash_table_next(&table->services, at)))
         if (has_order(at, kind))
             (*names)[(*count)++] = xstrdup(at->name);
     uv_mutex_unlock(&steering->lock);

@@ -96,7 +96,7 @@ static json_t *write_sentence(const struct remark *remark)
     CLEANUP(text_free) struct text text = {0};
     add_subject(&text, remark);
     if (remark->order.kind == STEERING_ORDER_LEAVE) {
-        text_add_string(&text, ", since it is not enabled any more: enable it first.");
+        text_add_string(&text, ", since it is removed: add or enable it first.");
     } else {
         text_add_string(&text, ", by ");
         cover_describe(&text, &remark->order, remark->tag, remark->first.address);

@@ -43,6 +43,22 @@ void selection_find(const struct schema *schema, const struct snapshot *snapshot
 void selection_clear(struct selection *selection)
 {
     free((void *)selection->servers);
+    snapshot_unref(selection->effective);
+}
+
+void selection_add_deleted(const struct agent *agent, const struct snapshot *snapshot,
+                           const struct steering_target *target, struct selection *selection)
+{
+    CLEANUP(selection_clear) struct selection all = {};
+    if (agent->running == agent->intended)
+        return;
+    selection_find(agent->schema, agent->running, target, &all);
+    selection->effective = snapshot_ref(agent->running);
+    for (size_t i = 0; i < all.count; i++) {
+        const struct steering_key key = steering_order_key(all.servers[i]);
+        if (steering_is_removed(all.servers[i]) && !steering_find_server(agent, snapshot, &key))
+            ARRAY_APPEND(selection->servers, selection->count, selection->room, all.servers[i]);
+    }
 }
 
 bool selection_permits(const struct backend_call *call, const struct access *access,

@@ -7,6 +7,7 @@
 #include "agent/steering/target.h"
 
 struct access;
+struct agent;
 struct backend_call;
 struct schema;
 struct snapshot;
@@ -16,6 +17,7 @@ struct selection {
     /** By virtual server. A real server stands for its sorry twin. The array is owned. */
     const struct lyd_node **servers;
     size_t count, room;
+    struct snapshot *effective; /**< A reference, if it has some of the nodes. */
 };
 
 /** Find the servers that a target covers. End the result with selection_clear(). Any thread. */
@@ -26,6 +28,10 @@ void selection_find(const struct schema *schema, const struct snapshot *snapshot
 void selection_clear(struct selection *selection);
 
 /* The following functions are for the core thread. */
+
+/** Add the deleted servers of the target that still stay, and that `snapshot` lacks. */
+void selection_add_deleted(const struct agent *agent, const struct snapshot *snapshot,
+                           const struct steering_target *target, struct selection *selection);
 
 /**
  * Return whether the caller may call an action on a real server, a sorry server or a virtual

@@ -48,9 +48,7 @@ static void add_in_force(const struct steering *steering, const struct steering_
     add_words(order, !steering_keeps_away(order->kind) && order->weight >= 0, node);
     add_origin(order, tag, node);
     state_add_flag(node, "configured", order->source == STEERING_OF_SETTING);
-    if (order->kind == STEERING_ORDER_LEAVE)
-        add_connections(record->connections, node);
-    if (order->kind != STEERING_ORDER_DRAIN)
+    if (order->kind != STEERING_ORDER_DRAIN && !order->leaves)
         return;
     const struct drain_progress progress = progress_of_real(steering, record);
     progress_add_members(steering, &progress, node);
@@ -88,7 +86,8 @@ static bool add_orders(struct reading *reading, const struct steering_record *re
 {
     struct cover *cover = &reading->cover;
     struct lyd_node *added, *node = server ? edit_twin(server, reading->copy) : nullptr;
-    if (!node || (is_sorry && !order_binds_sorry_server(record->order)))
+    const bool is_picky = is_sorry && !steering_is_removed(server);
+    if (!node || (is_picky && !order_binds_sorry_server(record->order)))
         return true;
     cover_read(reading->steering, steering_record_key(record), server, cover);
     const struct steering_order *in_force = cover_decide(cover).order;
@@ -102,7 +101,7 @@ static bool add_orders(struct reading *reading, const struct steering_record *re
         }
     for (size_t i = 0; whole && i < cover->count; i++)
         if (cover->orders[i] != in_force &&
-            (!is_sorry || order_binds_sorry_server(cover->orders[i])))
+            (!is_picky || order_binds_sorry_server(cover->orders[i])))
             whole = add_covering(reading, i, ++number, node);
     if (!whole || lyd_new_inner(node, reading->module, "order", 0, &added))
         return false;
@@ -119,7 +118,7 @@ static bool add_leaving(const struct reading *reading, const struct steering_rec
         return false;
     state_add_time(row, "since", order->since);
     state_add_time(row, "until", term_end(order->since, order->until));
-    add_connections(record->connections, row);
+    add_connections(progress_of_real(reading->steering, record).connections, row);
     return true;
 }
 
@@ -128,10 +127,10 @@ static bool add_record(struct reading *reading, const struct steering_record *re
     struct steering_key key = steering_record_key(record);
     const struct lyd_node *real = steering_configured_in(reading->entry->node, &key);
     key.sorry = true;
-    return add_orders(reading, record, real, false) &&
-           add_orders(reading, record, steering_configured_in(reading->entry->node, &key), true) &&
-           (real || !record->order->leaves || !steering_drains(record->order) ||
-            add_leaving(reading, record));
+    const struct lyd_node *sorry = steering_configured_in(reading->entry->node, &key);
+    return add_orders(reading, record, real, false) && add_orders(reading, record, sorry, true) &&
+           (!leaf_is(real ? real : sorry, "removal", "deleted") ||
+            !steering_drains(record->order) || add_leaving(reading, record));
 }
 
 enum outcome steering_add_orders(struct steering *steering, const struct entry *entry,

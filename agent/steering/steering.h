@@ -127,10 +127,8 @@ enum steering_order_kind {
      */
     STEERING_ORDER_WEIGHT,
     /**
-     * The real server has been removed from the configuration, or disabled. While it is still in
-     * the IPVS table, it gets weight 0 until its connections have ended. This order comes from the
-     * IPVS backend, not from an operator. It ends when the real server is configured again, or when
-     * its virtual server is removed.
+     * The server is removed (steering_is_removed()). It gets weight 0 until its connections have
+     * ended. This order comes from the server's row, not from an operator.
      */
     STEERING_ORDER_LEAVE,
 };
@@ -152,6 +150,19 @@ enum steering_source : uint8_t {
     STEERING_OF_POOL,
 };
 
+/** The clients that a server still has when it leaves the table. */
+struct steering_loss {
+    uint64_t cut;   /**< Connections, which break. */
+    uint64_t moved; /**< UDP flows, which go to another server. */
+};
+
+/** Add one loss to another. */
+static inline void steering_loss_add(struct steering_loss *sum, struct steering_loss more)
+{
+    sum->cut += more.cut;
+    sum->moved += more.moved;
+}
+
 /**
  * An order that covers a real server: a temporary override of its configuration and health checks,
  * such as an operator's drain.
@@ -171,7 +182,6 @@ struct steering_order {
     char reason[STEERING_REASON_SIZE]; /**< The reason that the user gave. */
     bool ties;    /**< The drain also waits for clients that IPVS persistence ties to the server. */
     bool is_team; /**< The order of a tag or a host covers only some virtual servers. */
-    bool is_graceful; /**< The removal is that of the setting graceful-removal. */
     /** The server's setting maintenance has changed since this force-up. A setting has no date. */
     bool precedes_setting;
     /** Release 0.8.0 has stored this order of a tag or a team under one of its servers. */
@@ -179,9 +189,9 @@ struct steering_order {
     uint16_t tag_hash; /**< Tells to which tag such a copy belongs. */
 
     /* The other fields are set only in the order that is in force on one server. */
-    bool leaves;    /**< The server is removed, and stays only for its connections. */
-    bool drained;   /**< The drain has finished. */
-    int32_t cut;    /**< The connections that the deadline of a finished drain has cut. */
+    bool leaves;               /**< The server is removed, and stays only for its connections. */
+    bool drained;              /**< The drain has finished. */
+    struct steering_loss loss; /**< Of the drain or the removal. Only `cut` is stored on disk. */
     uint64_t begun; /**< When the order came into force or was loaded, from uv_hrtime(). */
     uint64_t due;   /**< `until` on the clock of uv_hrtime(), or 0 if there is no deadline. */
 };
@@ -192,13 +202,29 @@ struct steering_order {
 /** The seconds for which a removed server keeps its connections, without graceful-removal. */
 #define STEERING_LEAVE_SECONDS 300
 
+/** Whether a server that who_serves() has placed aside is in the table for its clients. */
+enum steering_stay : uint8_t {
+    STAY_NONE,    /**< Nobody has decided, so the counts in this node's kernel do. */
+    STAY_HELD,    /**< It has connections, here or on another member. */
+    STAY_IDLE,    /**< Likewise, or it has UDP flows or sticky clients, which are meant to stay. */
+    STAY_SERVING, /**< It is a backup with connections, to which other clients may return, too. */
+    STAY_OVER,    /**< Its clients have left, or its time is over. */
+};
+
+/** Return whether a server is to be in the table for its clients. */
+static inline bool steering_stays(enum steering_stay stay)
+{
+    return stay != STAY_NONE && stay != STAY_OVER;
+}
+
 /**
  * The run-time state of a real server: its check result, and an operator's order such as a drain.
  */
 struct steering_server {
     struct steering_verdict verdict;
     struct steering_order order;
-    /** During a drain, the number of remaining connections; -1 until they are counted. */
+    enum steering_stay stay;
+    /** During a drain or a stay, the number of remaining connections; -1 until they are counted. */
     int64_t connections;
 };
 
@@ -237,7 +263,7 @@ struct steering_effect {
 };
 
 /**
- * Return the order in force on an enabled real server or a sorry server. The node may be of a
+ * Return the order in force on a server with steering_takes_part(). The node may be of a
  * configuration that is not running yet. Any thread.
  * @param name The name under which steering knows the virtual server.
  */
@@ -261,8 +287,8 @@ struct steering_row {
 };
 
 /**
- * List those real servers of a virtual server that are under an order, such as an operator's drain.
- * The list includes real servers that are no longer configured but still draining. Any thread.
+ * List those servers of a virtual server that are under an order, such as an operator's drain, or
+ * that have a stay. Any thread.
  * @param[out] rows An array that the caller frees, or NULL if the list is empty.
  */
 void steering_orders(struct agent *agent, const char *virtual_server, struct steering_row **rows,
@@ -271,7 +297,7 @@ void steering_orders(struct agent *agent, const char *virtual_server, struct ste
 /**
  * List the virtual servers in which some real server is under an order (an override such as a
  * drain) of the given kind. Any thread.
- * @param kind STEERING_ORDER_NONE matches every kind.
+ * @param kind STEERING_ORDER_NONE matches every kind, and each stay.
  * @param[out] names Free them with steering_names_free().
  */
 void steering_ordered(struct agent *agent, enum steering_order_kind kind, char ***names,
@@ -303,21 +329,15 @@ void steering_set_quorum_lost(struct agent *agent, const char *virtual_server, b
 void steering_forget_unchecked(struct agent *agent);
 
 /**
- * Set an order that the agent itself gives to one real server, or end it by STEERING_ORDER_NONE.
- * order->source is STEERING_OF_REMOVAL or STEERING_OF_POOL, and each has one such order. It takes
+ * Set the compute pool's order on one real server, or end it by STEERING_ORDER_NONE. It takes
  * effect at once, is stored soon, and is not sent to other members. Core thread.
- * @param done Called from the event loop after the write, or at once if the server is unknown. It
- *     may take ownership of the error. May be NULL.
  */
-void steering_set_order(struct agent *agent, const struct steering_key *key,
-                        const struct steering_order *order,
-                        void (*done)(void *arg, enum outcome outcome, struct error *err),
-                        void *arg);
+void steering_set_pool_order(struct agent *agent, const struct steering_key *key,
+                             const struct steering_order *order);
 
-/** Return what steering_set_order() has set for a source. Core thread. */
-[[nodiscard]] struct steering_order steering_get_order(const struct agent *agent,
-                                                       const struct steering_key *key,
-                                                       enum steering_source source);
+/** Return what steering_set_pool_order() has set. Core thread. */
+[[nodiscard]] struct steering_order steering_get_pool_order(const struct agent *agent,
+                                                            const struct steering_key *key);
 
 /**
  * Return whether a drain must also wait for clients that IPVS persistence ties to the real server.
@@ -348,20 +368,30 @@ static inline bool steering_keeps_connections(const struct steering_order *order
 }
 
 /**
- * Report how many connections a draining real server still has. The forwarding engine calls it.
- * Core thread.
+ * Report how many connections a server still has that drains or stays. The forwarding engine calls
+ * it. Core thread.
  */
 void steering_set_connections(struct agent *agent, const struct steering_key *key,
                               uint64_t connections);
 
 /**
- * Report that a real server's drain has finished. That also ends its removal, if it has one. The
- * forwarding engine calls it. Core thread.
+ * Report that a server's drain, removal or stay has finished. The forwarding engine calls it. Core
+ * thread.
  * @param timed_out True if the drain's deadline has passed, false if all connections have ended.
- * @param cut The connections that break. UDP flows and idle persistent clients only move.
  */
 void steering_end_drain(struct agent *agent, const struct steering_key *key, bool timed_out,
-                        uint64_t cut);
+                        struct steering_loss loss);
+
+/**
+ * Report that a server has left the table with clients, as after a failed check. That counts only
+ * during its drain or its removal. Core thread.
+ */
+void steering_count_loss(struct agent *agent, const struct steering_key *key,
+                         struct steering_loss loss);
+
+/** Set a server's stay. The key is that of its orders. Core thread. */
+void steering_set_stay(struct agent *agent, const struct steering_key *key,
+                       enum steering_stay stay);
 
 /**
  * Return a counter that increases with every change that is reported to the subscribers
@@ -410,6 +440,14 @@ bool steering_host_drains(const struct agent *agent, const char *address,
 /** Return whether a host drains because it is a member in maintenance. Core thread. */
 bool steering_host_in_maintenance(const struct agent *agent, const char *address);
 
+/** A server that a commit removes, and what the forwarding engine says of it. */
+struct steering_leaver {
+    const struct lyd_node *node; /**< In the configuration before the commit. */
+    bool stays;                  /**< It may have clients, and can keep them. */
+    bool is_on_standby;          /**< It stays, but another member knows its clients. */
+    uint64_t connections, flows;
+};
+
 /** A subscriber to changes of real servers' check results and operators' orders, such as drains. */
 struct steering_follower {
     /**
@@ -432,6 +470,12 @@ struct steering_follower {
      * @return NULL if nobody has to wait, and else a check's last error or "". Borrowed.
      */
     const char *(*find_doubt)(void *arg, const struct steering_key *key, uint64_t milliseconds);
+    /**
+     * The forwarding engine fills in each leaver by this callback. May be NULL.
+     * @param server The virtual server after the commit.
+     */
+    void (*judge_leavers)(void *arg, const struct lyd_node *server, struct steering_leaver *leavers,
+                          size_t count);
     void *arg;
     /**
      * The subscriber sets this flag if it is still applying changes after changed() has returned.
@@ -469,6 +513,15 @@ static inline const char *steering_list_of(const struct steering_key *key)
 {
     return key->sorry ? "sorry-server" : "real-server";
 }
+
+/**
+ * Return whether a real or sorry server is deleted or disabled, and stays for its clients
+ * (removed_rows.h). `node` may be NULL. Any thread.
+ */
+[[nodiscard]] bool steering_is_removed(const struct lyd_node *node);
+
+/** Return whether a real or sorry server is enabled, or removed. Any thread. */
+[[nodiscard]] bool steering_takes_part(const struct lyd_node *node);
 
 /** Return whether a sorry server gets the checks of its virtual server. Any thread. */
 bool steering_sorry_inherits(const struct lyd_node *server, const struct lyd_node *sorry);

@@ -105,6 +105,7 @@ void steering_record_read(const struct steering_record *record, struct steering_
         (struct steering_server){.verdict.weight = STEERING_WEIGHT_CONFIGURED, .connections = -1};
     if (record) {
         server->verdict = record->verdict;
+        server->stay = record->stay;
         server->connections = record->connections;
     }
     if (record && record->order)
@@ -145,7 +146,8 @@ bool steering_record_has_orders(const struct steering_record *record)
 
 bool steering_record_is_empty(const struct steering_record *record)
 {
-    return !steering_record_has_orders(record) && steering_verdict_is_empty(&record->verdict);
+    return !steering_record_has_orders(record) && !record->stay &&
+           steering_verdict_is_empty(&record->verdict);
 }
 
 /* Tags and hosts. */

@@ -17,7 +17,6 @@ enum steering_slot : uint8_t {
     /** An operator's drain, force-down or force-up. Release 0.8.0 also has its weight here. */
     SLOT_SERVICE,
     SLOT_WEIGHT,
-    SLOT_REMOVAL,
     SLOT_POOL,
     SLOTS,
 };
@@ -31,8 +30,10 @@ struct steering_record {
     struct steering_service *service;
     char *address; /**< Owned. */
     uint16_t port;
-    bool sorry;       /**< As in struct steering_key. Such a record has no order. */
-    bool unconfirmed; /**< The record has changed during a transaction. */
+    bool sorry;         /**< As in struct steering_key. Such a record has no order. */
+    bool unconfirmed;   /**< The record has changed during a transaction. */
+    bool is_of_release; /**< At the start, `order` has come from release 0.8.0's file. */
+    enum steering_stay stay;
     struct steering_record *next_of_service;
     /** Points to the link that points to this record in its virtual server's list. */
     struct steering_record **at_service;
@@ -43,7 +44,7 @@ struct steering_record {
     struct steering_order *order;
     /** While there is an order in force, the links of the list steering_table.ordered. */
     struct steering_record *next_ordered, **at_ordered;
-    /** During a drain, the remaining connections; -1 until they are counted. */
+    /** During a drain or a stay, the remaining connections; -1 until they are counted. */
     int64_t connections;
     int64_t question; /**< The drain's question to the other members (progress_ask()). */
     uint64_t told;    /**< When the drain's progress was last reported, from uv_hrtime(). */
@@ -78,9 +79,9 @@ struct steering_selector {
     char *word;                            /**< The tag or the address. Owned. */
     char *virtual_server;                  /**< Owned. NULL for the wide orders. */
     struct steering_order *drain, *weight; /**< Each is owned, or NULL. */
+    struct steering_loss loss; /**< What the drain has lost on deleted servers that are gone. */
     /* The other fields are for the wide drain of a host. */
     int64_t question; /**< The drain's question to the other members (progress_ask()). */
-    int64_t cut;      /**< The connections that it has cut on servers that are deleted. */
     bool told;        /**< It has been reported that the host has drained. */
 };
 

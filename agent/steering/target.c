@@ -26,13 +26,13 @@ const char *steering_source_name(enum steering_source source)
     return sources[source];
 }
 
-/* A maintenance is stored under its host, and a setting is not stored at all. */
+/* A maintenance is stored under its host, and a setting or a removal is not stored at all. */
 static bool read_source(const char *name, enum steering_source *source)
 {
     for (size_t i = 0; i < COUNT(sources); i++)
         if (same_string(name, sources[i])) {
             *source = (enum steering_source)i;
-            return i != STEERING_OF_MEMBER && i != STEERING_OF_SETTING;
+            return i != STEERING_OF_MEMBER && i != STEERING_OF_SETTING && i != STEERING_OF_REMOVAL;
         }
     return false;
 }

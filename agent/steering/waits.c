@@ -114,7 +114,7 @@ static void count_server(const struct steering *steering, const struct lyd_node 
     tally->progress.drained += one.drained;
     sum->drained &= one.drained;
     sum->connections += one.connections > 0 ? one.connections : 0;
-    sum->cut += one.cut;
+    steering_loss_add(&sum->loss, one.loss);
     sum->draining |= one.draining;
     sum->unheard |= one.unheard;
     sum->draining_here |= one.draining_here;
@@ -183,14 +183,21 @@ static void look_at_drain(uv_timer_t *timer)
     struct tally tally = {.progress.sum.drained = true};
     CLEANUP(selection_clear) struct selection now;
     selection_find(steering->agent->schema, steering_typed(steering->agent), target, &now);
+    selection_add_deleted(steering->agent, steering_typed(steering->agent), target, &now);
     for (size_t i = 0; i < now.count; i++)
         count_server(steering, now.servers[i], &tally);
-    if (host) /* That also has the host's jobs, and its deleted servers. */
+    const struct steering_selector *tag =
+        target->source == STEERING_OF_TAG
+            ? steering_table_selector(&steering->table, target->source, target->word, nullptr)
+            : nullptr;
+    if (tag)
+        steering_loss_add(&tally.progress.sum.loss, tag->loss);
+    if (host) /* That also has the host's jobs. */
         tally.progress = hosts_progress(steering, host);
     if (!now.count && target->source != STEERING_OF_HOST) {
-        giving_end(giving, refuse(&giving->call->error, TAG_DATA_MISSING, nullptr,
-                                  "A commit has taken these servers away. They may still have "
-                                  "connections: see 'noria servers'."));
+        giving_end(giving,
+                   refuse(&giving->call->error, TAG_DATA_MISSING, nullptr,
+                          "A commit has taken these servers away, and they have left the table."));
     } else if (tally.returned || (!now.count && !host)) {
         end_resumed(giving, tally.returned);
     } else if (is_done_where_heard(&tally.progress.sum)) {

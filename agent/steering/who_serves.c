@@ -164,6 +164,13 @@ static enum farm_place place_sorry(const struct farm *farm, const struct farm_se
     return server->role == FARM_BACKUP ? FARM_LINGERING : FARM_ABSENT;
 }
 
+/* A refused connection or a wrong answer may be a graceful stop. */
+static bool is_of_no_use(const struct steering_verdict *verdict)
+{
+    return verdict->failure == STEERING_NO_ANSWER || verdict->failure == STEERING_UNREACHED ||
+           (verdict->has_other_role && !verdict->port_is_dead);
+}
+
 /* Return the place of a server that gets no new clients. */
 static enum farm_place place_aside(const struct farm *farm, const struct farm_server *server,
                                    enum rank serving, bool lost)
@@ -177,6 +184,8 @@ static enum farm_place place_aside(const struct farm *farm, const struct farm_se
     if (has_failed(server) &&
         !(drains ? farm->quiesces || farm->keeps_drains : farm->quiesces && inhibits))
         return FARM_ABSENT;
+    if (server->is_removed)
+        return is_of_no_use(&server->verdict) ? FARM_ABSENT : FARM_PAUSED;
     const bool is_paused = has_failed(server) || !find_weight(server);
     if (server->role != FARM_REAL)
         return place_sorry(farm, server, serving, lost && is_paused);

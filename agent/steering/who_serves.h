@@ -20,13 +20,13 @@ enum farm_role {
 /** A server's place in the IPVS table, from the weakest to the strongest. */
 enum farm_place {
     FARM_ABSENT,
-    FARM_LINGERING, /**< It is not added, but stays with weight 0 while it has connections. */
+    FARM_LINGERING, /**< It has weight 0 while any member has connections to it. */
     FARM_IDLE,      /**< It has weight 0, and no share in the hash of the scheduler mh. */
     FARM_PAUSED,    /**< It has weight 0, and keeps that share, as in a drain. */
     FARM_ACTIVE,    /**< It gets new clients. */
 };
 
-/** An enabled real server, or a sorry server. */
+/** A real server with steering_takes_part(), or a sorry server. */
 struct farm_server {
     enum farm_role role;
     uint32_t configured_weight;
@@ -35,6 +35,7 @@ struct farm_server {
     /** With a weight or a force-up as the order: the weight, or STEERING_WEIGHT_CONFIGURED. */
     int32_t order_weight;
     bool drained;      /**< The drain of the order has finished. */
+    bool is_removed;   /**< See steering_is_removed(). It has an order that keeps it out. */
     bool awaits_check; /**< It has checks, and no result yet. */
     bool stays;        /**< A sorry server's setting "inhibit". */
     /* who_serves() sets the next three fields. */
@@ -42,6 +43,7 @@ struct farm_server {
     enum farm_place place;
     uint32_t weight; /**< In the table. Only FARM_ACTIVE has more than 0. */
     /* who_serves() does not read the other fields. */
+    enum steering_stay stay;
     const struct lyd_node *node; /**< Borrowed. */
     struct steering_key key;     /**< Borrows its strings. */
 };

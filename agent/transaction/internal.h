@@ -41,10 +41,10 @@ struct transaction {
     struct transaction *next; /**< The next transaction in the same list. */
     struct snapshot *after; /**< A reference to the new running configuration, with its revision. */
     struct change_set changes; /**< The changes of the running configuration. Owned. */
-    /**
-     * A reference to `after` with this node's per-member overrides applied. The backends get this
-     * configuration.
-     */
+    struct snapshot *intended; /**< A reference to `after` with this member's values applied. */
+    struct snapshot *former_intended; /**< A reference to the snapshot that `intended` replaces. */
+    struct change_set intents; /**< The changes from `former_intended` to `intended`. Owned. */
+    /** A reference to `intended` with the added rows. The backends get this configuration. */
     struct snapshot *effective;
     struct snapshot *replaced; /**< A reference to the snapshot that `effective` replaces. */
     struct change_set effects; /**< The changes from `replaced` to `effective`. Owned. */
@@ -103,12 +103,13 @@ struct transactions {
      * snapshot until that snapshot is applied or rejected.
      */
     uv_sem_t turn;
-    struct entry_indexes indexes, effective_indexes;
+    struct entry_indexes indexes, intended_indexes;
     struct sharing sharing;
     char member[65]; /**< The node's name in the device group. */
     struct effective_view view;
-    /** A reference to `newest` with this node's per-member overrides applied. */
-    struct snapshot *newest_effective;
+    /** References to `newest` with this member's values, and also with the added rows. */
+    struct snapshot *newest_intended, *newest_effective;
+    const struct row_source *row_source; /**< See added_rows_begin(). May be NULL. */
     /** Set by transactions_intercept(). */
     bool (*take)(void *arg, struct transaction_request *request);
     void *take_arg;
@@ -177,12 +178,9 @@ void transaction_undo(struct transaction *transaction);
  */
 void transaction_finish(struct transaction *transaction);
 
-/**
- * Set queue->newest and queue->newest_effective, the snapshots on which the next transaction
- * builds.
- */
+/** Set the three snapshots on which the next transaction builds. */
 void transactions_set_newest(struct transactions *queue, struct snapshot *newest,
-                             struct snapshot *effective);
+                             struct snapshot *intended, struct snapshot *effective);
 
 /** The done() callback of every backend step. */
 void transaction_step_ended(struct backend_step *step, enum outcome outcome);
@@ -221,6 +219,26 @@ void transaction_unindex(struct transaction *transaction);
 
 /** Assign a unique number to each configuration entry that a transaction creates. */
 void transaction_number(struct transaction *transaction);
+
+/** Compute the effects of a refresh, and distribute them to the backends. */
+void transaction_set_up_refresh(struct transaction *transaction);
+
+/* The following functions are in added_rows.c. */
+
+/**
+ * Return a reference to the next effective configuration.
+ * @param changes Those of the intended configuration.
+ * @param only_check The changed entries get no rows, since no engine will follow.
+ */
+[[nodiscard]] struct snapshot *added_rows_follow(const struct transactions *queue,
+                                                 const struct change_set *changes, bool only_check);
+
+/** Return a reference to the effective configuration after a refresh of the named entries. */
+[[nodiscard]] struct snapshot *added_rows_renew(const struct transactions *queue,
+                                                struct json_t *names);
+
+/** Make the result of added_rows_renew() the configuration that all readers see. */
+void added_rows_publish(struct transactions *queue, struct snapshot *effective);
 
 /* The following functions are in store.c. */
 

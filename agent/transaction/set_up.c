@@ -55,21 +55,21 @@ void indexes_free(struct entry_indexes *indexes)
 
 /*
  * Apply a transaction to both sets of constraint indexes: those of the running configuration, and
- * those of the effective configuration, which has this node's overrides. The second set is built
+ * those of the intended configuration, which has this node's overrides. The second set is built
  * only when the two configurations first differ.
  */
 static enum outcome index_both(struct transaction *transaction, struct error *err)
 {
     struct transactions *queue = transaction->queue;
     const struct schema *schema = queue->agent->schema;
-    struct entry_indexes *effective = &queue->effective_indexes;
+    struct entry_indexes *intended = &queue->intended_indexes;
     enum outcome outcome = indexes_change(&queue->indexes, schema, &transaction->changes, err);
     if (outcome != DONE)
         return outcome;
-    if (!effective->built && transaction->effective != transaction->after)
-        outcome = indexes_build(effective, schema, queue->newest_effective, err);
-    if (outcome == DONE && effective->built)
-        outcome = indexes_change(effective, schema, &transaction->effects, err);
+    if (!intended->built && transaction->intended != transaction->after)
+        outcome = indexes_build(intended, schema, queue->newest_intended, err);
+    if (outcome == DONE && intended->built)
+        outcome = indexes_change(intended, schema, &transaction->intents, err);
     if (outcome != DONE)
         unindex_changes(&queue->indexes, schema, &transaction->changes);
     transaction->indexed = outcome == DONE;
@@ -80,8 +80,8 @@ void transaction_unindex(struct transaction *transaction)
 {
     struct transactions *queue = transaction->queue;
     unindex_changes(&queue->indexes, queue->agent->schema, &transaction->changes);
-    if (queue->effective_indexes.built)
-        unindex_changes(&queue->effective_indexes, queue->agent->schema, &transaction->effects);
+    if (queue->intended_indexes.built)
+        unindex_changes(&queue->intended_indexes, queue->agent->schema, &transaction->intents);
 }
 
 /* The start of the agent. */
@@ -111,7 +111,8 @@ enum outcome transactions_begin(struct transactions *queue, bool grouped, const 
                   queue->member, error_message(&cause));
         agent->running = snapshot_ref(agent->configured);
     }
-    queue->newest_effective = snapshot_ref(agent->running);
+    agent->intended = snapshot_ref(agent->running);
+    transactions_set_newest(queue, queue->newest, agent->intended, agent->running);
     return DONE;
 }
 
@@ -190,12 +191,26 @@ static enum outcome find_effects(struct transaction *transaction, struct error *
     struct effective_view view = queue->view;
     view.grouped = membership == MEMBERSHIP_STAYS ? view.grouped : membership == MEMBERSHIP_BEGINS;
     transaction->replaced = snapshot_ref(queue->newest_effective);
+    transaction->former_intended = snapshot_ref(queue->newest_intended);
     const enum outcome outcome =
-        effective_follow(&view, &transaction->changes, transaction->replaced,
-                         membership != MEMBERSHIP_STAYS, &transaction->effective, err);
-    if (outcome == DONE)
-        change_set_make(transaction->replaced, transaction->effective, &transaction->effects);
-    return outcome;
+        effective_follow(&view, &transaction->changes, transaction->former_intended,
+                         membership != MEMBERSHIP_STAYS, &transaction->intended, err);
+    if (outcome != DONE)
+        return outcome;
+    change_set_make(transaction->former_intended, transaction->intended, &transaction->intents);
+    transaction->effective =
+        added_rows_follow(queue, &transaction->intents, transaction->request->only_check);
+    change_set_make(transaction->replaced, transaction->effective, &transaction->effects);
+    return DONE;
+}
+
+void transaction_set_up_refresh(struct transaction *transaction)
+{
+    const struct transactions *queue = transaction->queue;
+    transaction->replaced = snapshot_ref(queue->newest_effective);
+    transaction->effective = added_rows_renew(queue, transaction->request->refreshes);
+    change_set_make(transaction->replaced, transaction->effective, &transaction->effects);
+    share_out(transaction);
 }
 
 enum outcome transaction_set_up(struct transaction *transaction, struct error *err)
@@ -213,7 +228,7 @@ enum outcome transaction_set_up(struct transaction *transaction, struct error *e
         return DONE;
     enum outcome outcome = find_effects(transaction, err);
     if (outcome == DONE && request->rollback < ROLLBACK_REVISION)
-        outcome = named_files_check(&transaction->effects, err);
+        outcome = named_files_check(&transaction->intents, err);
     if (outcome == DONE && request->gate && request->gate->late)
         outcome = refuse_late_loss(transaction, err);
     if (outcome == DONE)
@@ -225,14 +240,21 @@ enum outcome transaction_set_up(struct transaction *transaction, struct error *e
     return DONE;
 }
 
-void transaction_number(struct transaction *transaction)
+/* This node's version of a new entry has the number of the shared one. */
+static void copy_numbers(const struct snapshot *running, const struct change_set *changes)
 {
-    journal_number(transaction->queue->agent->journal, &transaction->changes);
-    for (size_t i = 0; i < transaction->effects.count; i++) {
-        struct entry *own = (struct entry *)transaction->effects.changes[i].after;
+    for (size_t i = 0; i < changes->count; i++) {
+        struct entry *own = (struct entry *)changes->changes[i].after;
         const struct entry *shared =
-            own && !own->number ? snapshot_find(transaction->after, own->unit, own->key) : NULL;
+            own && !own->number ? snapshot_find(running, own->unit, own->key) : NULL;
         if (shared)
             own->number = shared->number;
     }
+}
+
+void transaction_number(struct transaction *transaction)
+{
+    journal_number(transaction->queue->agent->journal, &transaction->changes);
+    copy_numbers(transaction->after, &transaction->intents);
+    copy_numbers(transaction->after, &transaction->effects);
 }

@@ -237,6 +237,7 @@ void store_undo_next(struct transactions *queue)
         return;
     }
     queue->failed = false;
-    transactions_set_newest(queue, queue->agent->configured, queue->agent->running);
+    transactions_set_newest(queue, queue->agent->configured, queue->agent->intended,
+                            queue->agent->running);
     transaction_start_next(queue);
 }

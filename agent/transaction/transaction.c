@@ -65,9 +65,10 @@ void transactions_free(struct transactions *transactions)
     if (!transactions)
         return;
     indexes_free(&transactions->indexes);
-    indexes_free(&transactions->effective_indexes);
+    indexes_free(&transactions->intended_indexes);
     sharing_clear(&transactions->sharing);
     snapshot_unref(transactions->newest_effective);
+    snapshot_unref(transactions->newest_intended);
     snapshot_unref(transactions->newest);
     free(transactions->notes);
     uv_mutex_destroy(&transactions->newest_lock);
@@ -100,8 +101,11 @@ void transactions_add_note(struct transactions *transactions, const char *line)
 }
 
 void transactions_set_newest(struct transactions *queue, struct snapshot *newest,
-                             struct snapshot *effective)
+                             struct snapshot *intended, struct snapshot *effective)
 {
+    snapshot_ref(intended);
+    snapshot_unref(queue->newest_intended);
+    queue->newest_intended = intended;
     snapshot_ref(effective);
     snapshot_unref(queue->newest_effective);
     queue->newest_effective = effective;
@@ -174,11 +178,14 @@ static void publish(struct transaction *transaction)
     }
     uv_mutex_lock(&agent->running_lock);
     struct snapshot *before = agent->running, *configured = agent->configured;
+    struct snapshot *intended = agent->intended;
     agent->running = snapshot_ref(transaction->effective);
+    agent->intended = snapshot_ref(transaction->intended);
     agent->configured = snapshot_ref(transaction->after);
     uv_mutex_unlock(&agent->running_lock);
     atomic_fetch_add(&agent->change_count, 1);
     snapshot_unref(before);
+    snapshot_unref(intended);
     snapshot_unref(configured);
     if (gate && gate->membership != MEMBERSHIP_STAYS)
         transaction->queue->view.grouped = gate->membership == MEMBERSHIP_BEGINS;
@@ -208,9 +215,12 @@ static void transaction_free(struct transaction *transaction)
     }
     free(transaction->parts);
     change_set_free(&transaction->changes);
+    change_set_free(&transaction->intents);
     change_set_free(&transaction->effects);
     change_set_free(&transaction->joined);
     snapshot_unref(transaction->after);
+    snapshot_unref(transaction->intended);
+    snapshot_unref(transaction->former_intended);
     snapshot_unref(transaction->effective);
     snapshot_unref(transaction->replaced);
     error_clear(&transaction->error);
@@ -241,8 +251,11 @@ void transaction_finish(struct transaction *transaction)
 {
     struct transactions *queue = transaction->queue;
     struct transaction_request *request = transaction->request;
+    const bool has_refreshed = request->refreshes && transaction->outcome == DONE;
     release_plans(transaction);
-    if (transaction->journaled)
+    if (has_refreshed)
+        added_rows_publish(queue, transaction->effective);
+    else if (transaction->journaled)
         publish(transaction);
     else if (transaction->indexed)
         transaction_unindex(transaction);
@@ -259,7 +272,8 @@ void transaction_finish(struct transaction *transaction)
     for (struct transactions_follower *at = queue->followers; at; at = at->next) {
         const struct change_set *changes =
             at->of_running ? &transaction->changes : &transaction->effects;
-        at->ended(at->arg, transaction->journaled ? changes : NULL);
+        const bool has_changed = transaction->journaled || (has_refreshed && !at->of_running);
+        at->ended(at->arg, has_changed ? changes : NULL);
     }
     request->stored = transaction->journaled || transaction->outcome == DONE;
     if (transaction->outcome == DONE && transaction->unmet.outcome != DONE) {
@@ -304,7 +318,8 @@ static void hand_over(struct transaction *transaction)
     named_files_forget(queue->agent, &transaction->effects);
     transaction_number(transaction);
     if (transaction_writes(transaction))
-        transactions_set_newest(queue, transaction->after, transaction->effective);
+        transactions_set_newest(queue, transaction->after, transaction->intended,
+                                transaction->effective);
     queue->running = NULL;
     if (request->applied)
         request->applied(request);
@@ -354,7 +369,7 @@ static void end_phase(struct transaction *transaction)
         transaction_apply(transaction, 0, 0);
     } else if (transaction->phase == APPLYING && gate) {
         gate->applied(gate);
-    } else if (transaction->phase == APPLYING) {
+    } else if (transaction->phase == APPLYING && !transaction->request->refreshes) {
         hand_over(transaction);
     } else {
         end(transaction);
@@ -452,7 +467,7 @@ static void judge_apply(struct transaction *transaction, struct transaction_part
         rollback_alarm_raise(backend->agent, backend->ops->name, error_message(error));
     else if (outcome == DONE && part->step.rollback && error->outcome != DONE)
         note_unmet(transaction, part);
-    else if (outcome == DONE && !backend->ops->reports_restored)
+    else if (outcome == DONE && !backend->ops->reports_restored && !transaction->request->refreshes)
         backend_report_restored(backend);
 }
 
@@ -502,6 +517,11 @@ static enum outcome begin(struct transaction *transaction, struct error *err)
 static void start(struct transaction *transaction)
 {
     struct transactions *queue = transaction->queue;
+    if (transaction->request->refreshes) {
+        transaction_set_up_refresh(transaction);
+        run_step(transaction);
+        return;
+    }
     if (queue->newest != transaction->request->base) {
         transaction->outcome = FAILED;
         transaction->stale = true;
@@ -530,7 +550,7 @@ void transaction_start_next(struct transactions *queue)
         return;
     const struct transaction_hooks *hooks = hooks_of(next);
     next->alone = hooks && (next->request->gate || hooks->alone(next->request));
-    if (next->alone && store_is_busy(queue))
+    if ((next->alone || next->request->refreshes) && store_is_busy(queue))
         return;
     queue->running = transaction_list_take(&queue->waiting);
     start(next);

@@ -76,6 +76,8 @@ struct transaction_request {
     struct snapshot *target;
     /** Stop after the backends' prepare step, to check whether the change is possible. */
     bool only_check;
+    /** For a refresh, the names of its entries (added_rows.h). It has no `base` and no `target`. */
+    struct json_t *refreshes;
     const char *user; /**< The requesting user, for the log. */
     const char *protocol;
     const struct transaction_hooks *hooks; /**< May be NULL. */
@@ -150,7 +152,7 @@ struct transactions_follower {
     /**
      * Called at the end of each transaction.
      * @param changes What has changed for this node's backends, or NULL if nothing has. The
-     *     transaction owns the change set.
+     *     transaction owns the change set. A refresh (added_rows.h) changes nothing of running.
      */
     void (*ended)(void *arg, const struct change_set *changes);
     void *arg;

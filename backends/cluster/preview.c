@@ -167,11 +167,11 @@ static enum outcome find_changes(struct asked *asked, const struct change_set *a
     const struct cluster *cluster = asked->call->backend->data;
     struct snapshot *own = NULL;
     enum outcome outcome = effective_follow(transactions_view(agent->transactions), all,
-                                            agent->running, false, &own, err);
+                                            agent->intended, false, &own, err);
     if (outcome != DONE)
         return outcome;
     asked->elsewhere = cluster_has_nodes(cluster, all->after) && !cluster_has_nodes(cluster, own);
-    outcome = cluster_changes_begin(agent->schema, asked->elsewhere ? all->before : agent->running,
+    outcome = cluster_changes_begin(agent->schema, asked->elsewhere ? all->before : agent->intended,
                                     asked->elsewhere ? all->after : own, &asked->changes, err);
     snapshot_unref(own);
     return outcome;

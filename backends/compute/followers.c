@@ -42,9 +42,9 @@ static void lead(struct agent *agent, const struct steering_key *key,
                  const struct compute_node *node)
 {
     const struct steering_order next = order_for(node);
-    const struct steering_order now = steering_get_order(agent, key, STEERING_OF_POOL);
+    const struct steering_order now = steering_get_pool_order(agent, key);
     if (now.kind != next.kind || now.weight != next.weight)
-        steering_set_order(agent, key, &next, NULL, NULL);
+        steering_set_pool_order(agent, key, &next);
 }
 
 /*

@@ -287,6 +287,19 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
     return outcome == DONE ? add_checks(server, inherited, own, real, defaults, err) : outcome;
 }
 
+/* No removed server makes a configuration invalid. It loses its checks if they no longer fit. */
+static enum outcome fill_any_server(struct health_server *server, const struct lyd_node *node,
+                                    const struct defaults *defaults, struct error *err)
+{
+    if (!steering_is_removed(node))
+        return fill_server(server, node, defaults, err);
+    CLEANUP(error_clear) struct error ignored = {0};
+    if (fill_server(server, node, defaults, &ignored) != DONE)
+        while (server->check_count)
+            probe_release(server->checks[--server->check_count].subscriber.probe);
+    return DONE;
+}
+
 /* What the steering still knows from before a restart; whether the quorum was lost, too. */
 static void recall(struct health_server *server)
 {
@@ -329,15 +342,15 @@ static enum outcome fill_servers(struct health_service *service, const struct ly
 {
     size_t count = lookup_count(node, "sorry-server");
     CHILDREN(node, "real-server", real)
-        count += !leaf_is(real, "enabled", "false");
+        count += steering_takes_part(real);
     service->servers = xcalloc(count, sizeof(*service->servers));
     enum outcome outcome = DONE;
     CHILDREN(node, "real-server", real) {
-        if (outcome != DONE || is_known(real, defaults) || leaf_is(real, "enabled", "false"))
+        if (outcome != DONE || is_known(real, defaults) || !steering_takes_part(real))
             continue;
         struct health_server *server = &service->servers[service->server_count++];
         server->service = service;
-        outcome = fill_server(server, real, defaults, err);
+        outcome = fill_any_server(server, real, defaults, err);
     }
     service->total_count = service->server_count;
     CHILDREN(node, "sorry-server", sorry) {
@@ -346,7 +359,7 @@ static enum outcome fill_servers(struct health_service *service, const struct ly
         struct health_server *server = &service->servers[service->total_count++];
         *server = (struct health_server){
             .service = service, .sorry = true, .is_backup = steering_is_backup(node, sorry)};
-        outcome = fill_server(server, sorry, defaults, err);
+        outcome = fill_any_server(server, sorry, defaults, err);
     }
     return outcome;
 }

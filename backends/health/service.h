@@ -266,10 +266,11 @@ static inline struct health_check *check_of(struct probe_subscriber *subscriber)
     return (struct health_check *)((char *)subscriber - offsetof(struct health_check, subscriber));
 }
 
-/** Whether an operator has taken a real server out of service, so that it may be stopped. */
+/** Whether an operator has taken a server out of service or removed it, so that it may be stopped.
+ */
 static inline bool server_is_out(const struct health_server *server)
 {
-    return steering_takes_out(server->order);
+    return steering_keeps_away(server->order);
 }
 
 /** Process the result of a run. Implements probe_subscriber.noted. In server.c. */

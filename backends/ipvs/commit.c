@@ -36,9 +36,7 @@ struct plan {
     struct ipvs_part *parts; /* Owned. */
     size_t part_count;
     size_t part_room;
-    unsigned unsettled;        /* Its number, see unsettled.h; 0: it makes no services. */
-    struct backend_step *step; /* While orders of those who leave are stored. */
-    size_t waiting;            /* How many of them. */
+    unsigned unsettled; /* Its number, see unsettled.h; 0: it makes no services. */
 };
 
 /* A plan at work. */
@@ -358,31 +356,6 @@ static void settle(struct ipvs_directors *directors, struct plan *plan)
     ipvs_engine_tell_backend(directors->engines[0]);
 }
 
-static void leave_stored(void *arg, enum outcome outcome, struct error *err)
-{
-    struct plan *plan = arg;
-    if (outcome != DONE)
-        log_error(AREA_IPVS, "a real server that leaves may be cut off by a restart: %s",
-                  error_message(err));
-    if (--plan->waiting == 0)
-        step_done(plan->step, DONE);
-}
-
-/*
- * Real servers that leave: a restart after the commit has to know of them, so their orders are
- * stored before the step ends.
- */
-static void order_leavers(struct agent *agent, struct backend_step *step, struct plan *plan)
-{
-    plan->step = step;
-    plan->waiting = 1;
-    for (size_t i = 0; i < plan->part_count; i++) {
-        plan->waiting += plan->parts[i].leavers.count;
-        ipvs_leaving_order(agent, &plan->parts[i].leavers, leave_stored, plan);
-    }
-    leave_stored(plan, DONE, NULL);
-}
-
 static enum outcome place_on(struct ipvs_engine *engine, bool stays, struct error *err)
 {
     if (!engine || engine->member != stays)
@@ -444,8 +417,6 @@ static size_t undo(struct ipvs_directors *directors, struct plan *plan,
 {
     ipvs_directors_set_running(directors, before);
     exchange(directors, plan);
-    for (size_t i = 0; i < plan->part_count; i++)
-        ipvs_leaving_take_back(directors->backend->agent, &plan->parts[i].leavers);
     size_t stuck = take_back(plan, plan->part_count, err);
     size_t count;
     const char **names = list_touched(plan, &count);
@@ -503,10 +474,7 @@ void ipvs_apply(struct backend *backend, struct backend_step *step)
     error_clear(&back);
     directors->applying = false;
     ipvs_watch_resume(directors->watch);
-    if (outcome == DONE)
-        order_leavers(backend->agent, step, plan);
-    else
-        step_done(step, outcome);
+    step_done(step, outcome);
 }
 
 void ipvs_revert(struct backend *backend, struct backend_step *step)

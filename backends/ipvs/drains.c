@@ -9,67 +9,40 @@
 #include "agent/datastore/lookup.h"
 #include "agent/group/fixed_addresses.h"
 #include "agent/readiness/readiness.h"
-#include "agent/steering/progress.h"
-#include "agent/steering/steering.h"
+#include "agent/steering/farm.h"
+#include "agent/steering/serving.h"
 #include "backends/ipvs/director/backup.h"
+#include "backends/ipvs/director/counting.h"
 #include "backends/ipvs/director/preset.h"
 #include "backends/ipvs/director/steered.h"
-#include "backends/ipvs/kernel/area.h"
-#include "backends/ipvs/kernel/tcp_sockets.h"
 #include "backends/ipvs/model/desired.h"
-#include "backends/ipvs/model/explain.h"
 #include "backends/ipvs/model/group.h"
 #include "base/array.h"
+#include "base/hash_table.h"
 #include "base/timer.h"
 
+#define SERVERS "/noria-virtual-server:virtual-servers/virtual-server"
 #define COUNT_MS 1000
-#define SOCKETS_MS 5000 /* the longest listing of sockets */
 
-/*
- * The least time of a drain, in nanoseconds: a connection that was on its way when the weight
- * became 0 is established by then.
- */
-#define LEAST_TIME UINT64_C(1000000000)
-
-/* The least time of a drain that moves clients. Their last requests are answered by then. */
-#define MOVING_TIME (3 * LEAST_TIME)
-
-/* Where the sockets of a real server are. */
-enum place {
-    ELSEWHERE,
-    PERHAPS_HERE, /* it has this node's address, but its packets may be passed on */
-    HERE,         /* local-real-server says so */
-};
-
-/* A real server that drains. */
+/* A server that drains, or stays for its clients. */
 struct draining {
     char *virtual_server; /* owned */
     struct steering_row row;
+    bool is_stay;       /* it has no order that drains */
     bool moves_clients; /* UDP flows and persistent clients are moved, and not waited for */
     bool unties;        /* it needs expire_quiescent_template for that */
-    bool movable;       /* it has clients that will be moved */
-    bool local; /* it runs on this node, whose sockets tell better than the master's count */
-    uint64_t connections; /* in all services of its virtual server */
-    uint64_t open;        /* the connections that a removal would cut */
-    int error;            /* of the reading */
+    bool local;  /* it runs on this node, whose sockets tell better than the master's count */
+    bool serves; /* the kernel gives it new clients */
+    struct drain_count count; /* in all services of its virtual server */
+    int error;                /* of the reading */
 };
 
-/* Its part in one service of its virtual server, of which a group has many. */
-struct counted {
-    size_t draining;            /* whose it is */
-    struct ipvs_engine *engine; /* one reference, or NULL: nobody serves it */
-    struct ipvs_service_id service;
-    struct ipvs_destination_id destination;
-    bool ties; /* clients that persistence ties to it count, too */
-    enum place place;
-    bool persistent;  /* the service has persistence */
-    bool moves_flows; /* UDP flows do not count, since the end of the drain moves them */
-    bool has_flows;   /* it has UDP flows */
-    bool has_ties;    /* it has persistent clients */
-    uint64_t open;    /* connections, which a removal would cut */
-    uint64_t awaited; /* flows and persistent clients for which the drain waits */
-    uint64_t sockets; /* this node's, on the service's address and port */
-    int error;        /* of the reading */
+/* What the earlier looks at a server have left. */
+struct past {
+    struct hash_link link;
+    char *name;     /* of the server; owned */
+    uint64_t begun; /* when its drain or its stay began, by uv_hrtime() */
+    struct drain_memory memory;
 };
 
 struct ipvs_drains {
@@ -78,164 +51,144 @@ struct ipvs_drains {
     uv_timer_t *timer; /* runs while there are names */
     char **names;      /* of virtual servers of which some real server may drain; owned */
     size_t name_count, name_room;
-    json_t *addresses; /* the node's own, while on_time() needs them; owned */
+    struct hash_table pasts; /* holds struct past */
+    json_t *addresses;       /* the node's own, while on_time() needs them; owned */
 
     bool counting; /* the helper thread has what follows */
     uv_work_t work;
-    struct counted *counted; /* by service; owned */
+    struct ipvs_counted *counted; /* by service; owned */
     size_t count, room;
     struct draining *draining; /* owned */
     size_t draining_count, draining_room;
 };
 
-/* -- Counting, on the helper thread ----------------------------------------------------------- */
-
-/* With TCP and SCTP what is not established is at its end; others have no such state. */
-static void count_destination(struct counted *counted, const struct ipvs_destination *destination)
-{
-    const uint16_t protocol = counted->service.protocol;
-    const bool stateful = protocol == IPPROTO_TCP || protocol == IPPROTO_SCTP;
-    const uint64_t flows = stateful ? 0 : destination->inactive;
-    counted->open = destination->active;
-    counted->has_flows = flows;
-    counted->has_ties = destination->persistent;
-    if (!counted->moves_flows)
-        counted->awaited += flows;
-    if (counted->ties)
-        counted->awaited += destination->persistent;
-}
-
-static void count_socket(void *arg, const struct ipvs_tcp_socket *tcp)
-{
-    struct ipvs_drains *drains = arg;
-    for (size_t i = 0; i < drains->count && !tcp->listens; i++) {
-        const struct ipvs_service_id *service = &drains->counted[i].service;
-        if (service->port == tcp->port &&
-            ip_equal(tcp->address, ip_of_octets(service->family, service->address)))
-            drains->counted[i].sockets++;
-    }
-}
-
-/*
- * For a real server on this node, the sockets tell better than IPVS. IPVS forgets an idle
- * connection, and a copy from another director can overwrite the end of a closed one.
- */
-static void count_sockets(struct ipvs_drains *drains)
-{
-    bool any = false;
-    for (size_t i = 0; i < drains->count; i++)
-        any |= drains->counted[i].place != ELSEWHERE;
-    const int error = any ? ipvs_list_tcp_sockets(SOCKETS_MS, count_socket, drains) : 0;
-    for (size_t i = 0; i < drains->count; i++) {
-        struct counted *counted = &drains->counted[i];
-        if ((counted->place == HERE && !error) ||
-            (counted->place != ELSEWHERE && counted->sockets > counted->open))
-            counted->open = counted->sockets;
-    }
-}
-
-/* Count those from the first on that are of one service. @return How many these are. */
-static size_t count_service(struct ipvs_socket *sock, struct counted *first, size_t rest,
-                            int *error)
-{
-    struct ipvs_service service = {.id = first->service};
-    size_t count = 0;
-    *error = ipvs_read_destinations(sock, &service);
-    ipvs_service_sort(&service);
-    while (count < rest && first[count].engine == first->engine &&
-           !ipvs_service_compare(&first[count].service, &first->service)) {
-        const struct ipvs_destination *found =
-            ipvs_service_find(&service, &first[count].destination);
-        if (found)
-            count_destination(&first[count], found);
-        count++;
-    }
-    free(service.destinations);
-    return count;
-}
-
-/* Those from the first on that one director serves. @return How many these are. */
-static size_t count_director(struct counted *first, size_t rest)
-{
-    struct ipvs_lease lease;
-    size_t count = 0;
-    int error = first->engine ? ipvs_pool_take(first->engine->pool, &lease) : ENOTCONN;
-    bool leased = !error;
-    while (count < rest && first[count].engine == first->engine && !error)
-        count += count_service(lease.sock, &first[count], rest - count, &error);
-    if (leased)
-        ipvs_pool_give(first->engine->pool, &lease, error);
-    if (!error)
-        return count;
-    for (count = 0; count < rest && first[count].engine == first->engine; count++)
-        first[count].error = error;
-    log_debug(AREA_IPVS, "connections of real servers that drain cannot be counted: %s",
-              ipvs_explain_down(error));
-    return count;
-}
-
+/* Helper thread. */
 static void count_all(uv_work_t *work)
 {
     struct ipvs_drains *drains = work->data;
-    for (size_t i = 0; i < drains->count;)
-        i += count_director(&drains->counted[i], drains->count - i);
-    count_sockets(drains);
+    ipvs_count_clients(drains->counted, drains->count);
 }
 
-/* -- Its outcome ------------------------------------------------------------------------------ */
+/* -- What the counts mean --------------------------------------------------------------------- */
 
-static void judge(struct ipvs_drains *drains, const struct draining *draining)
+/* Move a server's past from the last look's table into the new one, or begin it. */
+static struct past *take_past(struct ipvs_drains *drains, struct hash_table *former,
+                              const struct draining *draining)
 {
-    struct agent *agent = drains->directors->backend->agent;
-    const struct steering_order *order = &draining->row.server.order;
-    struct steering_key key = {.virtual_server = draining->virtual_server,
-                               .address = draining->row.address,
-                               .port = draining->row.port};
+    const struct steering_row *row = &draining->row;
+    AUTO_FREE char *name = xformat("%s %u %s", row->address, row->port, draining->virtual_server);
+    struct past *past = hash_table_find_text(former, name);
+    if (past) {
+        hash_table_remove(former, &past->link);
+    } else {
+        past = xmalloc(sizeof *past);
+        *past = (struct past){.name = TAKE(name), .begun = uv_hrtime()};
+    }
+    hash_table_add_text(&drains->pasts, &past->link, past->name);
+    if (!draining->is_stay)
+        past->begun = row->server.order.begun;
+    else if (draining->serves) /* Only another member has placed it aside. */
+        past->begun = uv_hrtime();
+    return past;
+}
+
+static void clear_pasts(struct hash_table *pasts)
+{
+    for (struct past *past = hash_table_next(pasts, NULL), *next; past; past = next) {
+        next = hash_table_next(pasts, past);
+        free(past->name);
+        free(past);
+    }
+    hash_table_clear(pasts);
+}
+
+static struct drain_look look_at(struct agent *agent, const struct draining *draining,
+                                 const struct steering_key *key, const struct past *past)
+{
+    const struct steering *steering = agent->steering;
+    const struct steering_server *server = &draining->row.server;
+    const bool is_drain = !draining->is_stay && !server->order.leaves;
+    struct drain_look look = {.count = draining->count,
+                              .is_unknown = draining->error,
+                              .now = uv_hrtime(),
+                              .begun = past->begun,
+                              .due = draining->is_stay ? 0 : server->order.due,
+                              .is_needed_elsewhere =
+                                  progress_count_elsewhere(steering, key) ||
+                                  (!is_drain && progress_awaits_reports(steering)),
+                              .is_shared = !is_drain && progress_has_company(steering)};
+    if (draining->is_stay && server->stay == STAY_SERVING)
+        look.due = past->begun + STEERING_LEAVE_SECONDS * UINT64_C(1000000000);
+    if (draining->is_stay && draining->serves)
+        look.count = (struct drain_count){};
+    if (is_drain && !draining->local)
+        look.master = progress_of_master(steering, key);
+    look.is_standby = is_drain ? look.master != MASTER_NONE
+                               : !draining->local && progress_follows_master(steering, key);
+    return look;
+}
+
+static void judge(struct agent *agent, const struct draining *draining, struct past *past)
+{
+    const struct steering_server *then = &draining->row.server;
+    const struct steering_key key = {draining->virtual_server, draining->row.address,
+                                     draining->row.port, false};
     struct steering_server now;
-    uint64_t time = uv_hrtime();
-    const uint64_t least = draining->movable ? MOVING_TIME : LEAST_TIME;
     steering_read(agent, &key, &now);
-    if (!steering_drains(&now.order) || now.order.since != order->since)
+    if (steering_drains(&now.order) == draining->is_stay || now.order.since != then->order.since ||
+        (draining->is_stay && !steering_stays(now.stay)))
         return; /* another order came meanwhile */
-    const enum master_progress master =
-        draining->local ? MASTER_NONE : progress_of_master(agent->steering, &key);
-    const bool counts = master == MASTER_NONE; /* A standby's copies are no connections. */
+    const struct drain_look look = look_at(agent, draining, &key, past);
+    const struct drain_result result = ipvs_judge_drain(&look, &past->memory);
     if (!draining->error)
-        steering_set_connections(agent, &key, counts ? draining->connections : 0);
-    if (master == MASTER_DRAINED ||
-        (counts && !draining->error && !draining->connections && time - order->begun >= least))
-        steering_end_drain(agent, &key, false, 0);
-    else if (order->due && time >= order->due)
-        steering_end_drain(agent, &key, true, counts ? draining->open : 0);
+        steering_set_connections(agent, &key, result.clients);
+    if (result.state != DRAIN_GOES_ON)
+        steering_end_drain(agent, &key, result.state == DRAIN_TIMED_OUT, result.loss);
+}
+
+static void add_count(struct drain_count *sum, const struct drain_count *more)
+{
+    sum->open += more->open;
+    sum->half_closed += more->half_closed;
+    sum->closing += more->closing;
+    sum->flows += more->flows;
+    sum->awaited += more->awaited;
+    sum->is_movable |= more->is_movable;
+    sum->packets += more->packets;
+    sum->accepted += more->accepted;
 }
 
 static void counted_all(uv_work_t *work, int status)
 {
     struct ipvs_drains *drains = work->data;
+    struct hash_table former = drains->pasts;
+    drains->pasts = (struct hash_table){};
     drains->counting = false;
-    for (size_t i = 0; i < drains->count; i++) {
-        struct draining *draining = &drains->draining[drains->counted[i].draining];
-        draining->connections += drains->counted[i].open + drains->counted[i].awaited;
-        draining->open += drains->counted[i].open;
-        draining->local |= drains->counted[i].place != ELSEWHERE;
-        draining->movable |= (drains->counted[i].has_flows && drains->counted[i].moves_flows) ||
-                             (drains->counted[i].has_ties && draining->moves_clients);
-        draining->error = draining->error ? draining->error : drains->counted[i].error;
-        ipvs_engine_unref(drains->counted[i].engine);
+    for (const struct ipvs_counted *at = drains->counted; at != drains->counted + drains->count;
+         at++) {
+        struct draining *draining = &drains->draining[at->draining];
+        add_count(&draining->count, &at->count);
+        draining->local |= at->place != SOCKETS_ELSEWHERE;
+        draining->serves |= at->serves;
+        draining->error = draining->error ? draining->error : at->error;
+        ipvs_engine_unref(at->engine);
     }
     drains->count = 0;
     for (size_t i = 0; i < drains->draining_count; i++) {
-        judge(drains, &drains->draining[i]);
-        free(drains->draining[i].virtual_server);
+        const struct draining *draining = &drains->draining[i];
+        judge(drains->directors->backend->agent, draining, take_past(drains, &former, draining));
+        free(draining->virtual_server);
     }
     drains->draining_count = 0;
+    clear_pasts(&former);
 }
 
 /* -- What is to be counted -------------------------------------------------------------------- */
 
 /* Only with dr and tun do the sockets of a real server have the virtual address. */
-static enum place find_place(struct ipvs_drains *drains, const struct counted *counted,
-                             const struct lyd_node *server)
+static enum ipvs_sockets_place find_place(struct ipvs_drains *drains,
+                                          const struct ipvs_counted *counted,
+                                          const struct lyd_node *server)
 {
     const struct agent *agent = drains->directors->backend->agent;
     const struct steering_row *row = &drains->draining[counted->draining].row;
@@ -243,18 +196,18 @@ static enum place find_place(struct ipvs_drains *drains, const struct counted *c
     const bool local = leaf_flag(server, "local-real-server");
     if (!counted->engine || counted->engine->path || service->mark || !service->port ||
         service->protocol != IPPROTO_TCP || (!local && !readiness_in_maintenance(agent)))
-        return ELSEWHERE;
+        return SOCKETS_ELSEWHERE;
     const struct lyd_node *real = steering_configured_in(
         server, &(struct steering_key){.address = row->address, .port = row->port});
     const char *method = leaf_value_or(server, "forwarding-method", "nat");
     if (!strcmp(leaf_value_or(real, "forwarding-method", method), "nat"))
-        return ELSEWHERE;
+        return SOCKETS_ELSEWHERE;
     if (!drains->addresses)
         drains->addresses = group_fixed_addresses(agent->running);
     if (!json_object_get(drains->addresses, row->address) &&
         !leaf_is(ipvs_backup_own_real(counted->engine, server), "address", row->address))
-        return ELSEWHERE;
-    return local ? HERE : PERHAPS_HERE;
+        return SOCKETS_ELSEWHERE;
+    return local ? SOCKETS_HERE : SOCKETS_PERHAPS_HERE;
 }
 
 /* Those from the first on that drain, in one service. */
@@ -263,18 +216,26 @@ static void add_service(struct ipvs_drains *drains, size_t first, struct ipvs_en
 {
     for (size_t i = first; i < drains->draining_count; i++) {
         const struct steering_row *row = &drains->draining[i].row;
-        const bool moves = drains->draining[i].moves_clients;
-        /* A flow stays for minutes after its last datagram, and a steady sender never leaves. */
-        const bool moves_flows =
-            moves || (row->server.order.kind == STEERING_ORDER_DRAIN && !row->server.order.ties);
+        const struct steering_order *order = &row->server.order;
+        const bool moves = drains->draining[i].moves_clients, is_stay = drains->draining[i].is_stay;
+        const bool persistent = child_node(server, "persistence");
+        /*
+         * A flow stays for minutes after its last datagram, and a steady sender never leaves. But
+         * persistence says that the senders have sessions.
+         */
+        const bool moves_flows = moves || (!is_stay && order->kind == STEERING_ORDER_DRAIN &&
+                                           !order->ties && !persistent);
         array_grow(&drains->counted, drains->count, &drains->room, sizeof *drains->counted);
-        struct counted *counted = &drains->counted[drains->count];
-        *counted = (struct counted){.draining = i,
-                                    .service = *service,
-                                    .ties = row->server.order.ties && !moves,
-                                    .persistent = child_node(server, "persistence"),
-                                    .moves_flows =
-                                        moves_flows && engine && atomic_load(&engine->reschedules)};
+        struct ipvs_counted *counted = &drains->counted[drains->count];
+        *counted = (struct ipvs_counted){
+            .draining = i,
+            .service = *service,
+            .ties = (is_stay || order->ties) && !moves,
+            .persistent = persistent,
+            .moves_flows =
+                moves_flows && (is_stay || (engine && atomic_load(&engine->reschedules))),
+            .moves_ties = moves,
+            .is_due = order->due && uv_hrtime() + COUNT_MS * UINT64_C(1000000) >= order->due};
         if (!ipvs_destination_id_parse(row->address, row->port, service, &counted->destination))
             continue;
         if (engine && engine->sock)
@@ -308,47 +269,84 @@ static bool is_in_maintenance(const struct ipvs_drains *drains, const struct ste
            steering_host_in_maintenance(drains->directors->backend->agent, row->address);
 }
 
-/* Add the real servers of a virtual server that drain. @return Whether there may be any. */
+static struct draining describe(const struct ipvs_drains *drains, const char *name,
+                                const struct steering_row *row)
+{
+    struct draining draining = {.virtual_server = xstrdup(name),
+                                .row = *row,
+                                .is_stay = !steering_drains(&row->server.order)};
+    if (draining.is_stay) {
+        draining.unties = row->server.stay == STAY_SERVING;
+        draining.moves_clients = row->server.stay != STAY_IDLE;
+    } else {
+        draining.unties = is_in_maintenance(drains, row);
+        draining.moves_clients = draining.unties || row->server.verdict.health == STEERING_DOWN;
+    }
+    return draining;
+}
+
+/* Add the servers of a virtual server that drain or stay. @return Whether there may be any. */
 static bool add_name(struct ipvs_drains *drains, const char *name)
 {
+    struct agent *agent = drains->directors->backend->agent;
     const struct entry *entry = ipvs_steered_entry(drains->directors, name);
-    size_t first = drains->draining_count;
-    struct steering_row *rows;
+    const bool is_served = entry && steering_serves(agent, entry->node);
+    const size_t first = drains->draining_count;
+    AUTO_FREE struct steering_row *rows = NULL;
     size_t count;
     bool any = false;
-    steering_orders(drains->directors->backend->agent, name, &rows, &count);
-    for (size_t i = 0; i < count; i++) {
-        if (!steering_drains(&rows[i].server.order))
-            continue;
-        any = true;
-        if (!entry)
-            break; /* during a rename, the other name has the connections */
-        const bool unties = is_in_maintenance(drains, &rows[i]);
-        ARRAY_APPEND(drains->draining, drains->draining_count, drains->draining_room,
-                     {.virtual_server = xstrdup(name),
-                      .row = rows[i],
-                      .moves_clients = unties || rows[i].server.verdict.health == STEERING_DOWN,
-                      .unties = unties});
+    steering_orders(agent, name, &rows, &count);
+    for (const struct steering_row *row = rows; row != rows + count; row++) {
+        const bool is_drain = steering_drains(&row->server.order);
+        const bool stays = steering_stays(row->server.stay) && is_served && !is_drain;
+        if (row->server.stay && !stays) /* The table has followed the end of the stay by now. */
+            steering_set_stay(agent, &(struct steering_key){name, row->address, row->port, false},
+                              STAY_NONE);
+        any |= is_drain || stays;
+        /* During a rename, the other name has the connections. */
+        if (entry && (is_drain || stays))
+            ARRAY_APPEND(drains->draining, drains->draining_count, drains->draining_room,
+                         describe(drains, name, row));
     }
-    free(rows);
     if (entry && any)
         add_services(drains, first, entry->node);
     return any;
 }
 
-/* The parameter acts on a whole director, so a drain that waits for persistence forbids it. */
+/* Whether a real server with weight 0, as in a drain, may have sticky clients that are to stay. */
+static bool keeps_sticky_clients(const struct ipvs_engine *engine)
+{
+    struct agent *agent = engine->backend->agent;
+    CLEANUP(farm_clear) struct farm farm = {};
+    EACH_ENTRY(agent->schema, engine->directors->running, SERVERS, entry) {
+        if (!child_node(entry->node, "persistence") || !ipvs_engine_serves(engine, entry->node))
+            continue;
+        farm_read(agent, entry->node, leaf_value(entry->node, "name"), &farm);
+        who_serves(&farm);
+        for (const struct farm_server *at = farm.servers; at != farm.servers + farm.count; at++)
+            if (at->role == FARM_REAL && (at->place == FARM_IDLE || at->place == FARM_PAUSED))
+                return true;
+    }
+    return false;
+}
+
+/*
+ * The parameter acts on a whole director. So a drain that waits for persistence forbids it, and a
+ * backup uses it only if that moves nobody else.
+ */
 static bool needs_untying(const struct ipvs_drains *drains, const struct ipvs_engine *engine)
 {
-    bool needed = false;
+    bool for_drain = false, for_backup = false;
     for (size_t i = 0; i < drains->count; i++) {
-        const struct counted *counted = &drains->counted[i];
+        const struct ipvs_counted *counted = &drains->counted[i];
+        const struct draining *draining = &drains->draining[counted->draining];
         if (counted->engine != engine || !counted->persistent)
             continue;
-        if (counted->ties)
+        if (counted->ties && !draining->is_stay)
             return false;
-        needed |= drains->draining[counted->draining].unties;
+        *(draining->is_stay ? &for_backup : &for_drain) |= draining->unties;
     }
-    return needed;
+    return for_drain || (for_backup && !keeps_sticky_clients(engine));
 }
 
 static void on_time(uv_timer_t *timer)
@@ -374,8 +372,10 @@ static void on_time(uv_timer_t *timer)
     }
     if (!kept)
         uv_timer_stop(timer);
-    if (!drains->draining_count)
+    if (!drains->draining_count) {
+        clear_pasts(&drains->pasts);
         return;
+    }
     drains->counting = true;
     drains->work.data = drains;
     uv_queue_work(drains->directors->backend->loop, &drains->work, count_all, counted_all);
@@ -409,7 +409,7 @@ static bool has_drain(const struct ipvs_drains *drains, const char *name)
     bool any = false;
     steering_orders(drains->directors->backend->agent, name, &rows, &count);
     for (size_t i = 0; i < count; i++)
-        any = any || steering_drains(&rows[i].server.order);
+        any = any || steering_drains(&rows[i].server.order) || rows[i].server.stay;
     free(rows);
     return any;
 }
@@ -426,11 +426,11 @@ static void on_changed(void *arg, const char *const *names, size_t count)
         uv_timer_start(drains->timer, on_time, COUNT_MS, COUNT_MS);
 }
 
-static void resume(struct ipvs_drains *drains, enum steering_order_kind kind)
+static void resume(struct ipvs_drains *drains)
 {
     char **names;
     size_t count;
-    steering_ordered(drains->directors->backend->agent, kind, &names, &count);
+    steering_ordered(drains->directors->backend->agent, STEERING_ORDER_NONE, &names, &count);
     on_changed(drains, (const char *const *)names, count);
     steering_names_free(names, count);
 }
@@ -442,8 +442,7 @@ struct ipvs_drains *ipvs_drains_begin(struct ipvs_directors *directors)
     drains->follower = (struct steering_follower){.changed = on_changed, .arg = drains};
     drains->timer = timer_new(directors->backend->loop, drains);
     steering_follow(directors->backend->agent, &drains->follower);
-    resume(drains, STEERING_ORDER_DRAIN);
-    resume(drains, STEERING_ORDER_LEAVE);
+    resume(drains);
     /* Even without a drain, the last run may have left a parameter to take back. */
     uv_timer_start(drains->timer, on_time, COUNT_MS, COUNT_MS);
     return drains;
@@ -459,6 +458,7 @@ void ipvs_drains_end(struct ipvs_drains *drains)
     for (size_t i = 0; i < drains->name_count; i++)
         free(drains->names[i]);
     free(drains->names);
+    clear_pasts(&drains->pasts);
     free(drains->counted);
     free(drains->draining);
     free(drains);

@@ -1,6 +1,6 @@
 /*
- * Watches the real servers that are draining. Their connections are counted once a second, and a
- * drain ends when there are none left or its time is up.
+ * Watches the servers that drain, or stay only for their clients. Their connections are counted
+ * once a second, and model/drain_end.h says when a drain or a stay ends.
  *
  * A helper thread reads the kernel's table once for all drains, and only while there are any.
  * Everything else runs on the core thread.

@@ -4,7 +4,7 @@
 #include "agent/datastore/lookup.h"
 #include "agent/steering/connection_sync.h"
 #include "agent/steering/farm.h"
-#include "backends/ipvs/director/leaving.h"
+#include "agent/steering/removed_rows.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/effects.h"
 #include "backends/ipvs/model/desired.h"
@@ -31,6 +31,16 @@ static void assume_all_up(struct farm *farm)
             (struct steering_verdict){.health = STEERING_UP, .weight = STEERING_WEIGHT_CONFIGURED};
         server->awaits_check = false;
     }
+}
+
+bool ipvs_leaves_only_sorry_servers(const struct lyd_node *server)
+{
+    CLEANUP(farm_clear) struct farm farm = {0};
+    farm_read(NULL, server, leaf_value(server, "name"), &farm);
+    assume_all_up(&farm);
+    farm.without_quorum = FARM_KEEPS_ADDRESS;
+    const enum farm_answer answer = who_serves(&farm).answer;
+    return answer == SERVES_FROM_BACKUP || answer == SERVES_SORRY_PAGE;
 }
 
 /* Return what a worse answer means, or NULL if the change is no loss. */
@@ -87,9 +97,7 @@ static const char *name_staying_clients(const struct preview *preview,
                                         const struct lyd_node *server)
 {
     CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {0};
-    struct ipvs_service service = {
-        .flags = (child_node(server, "persistence") ? IP_VS_SVC_F_PERSISTENT : 0) |
-                 (leaf_flag(server, "one-packet") ? IP_VS_SVC_F_ONEPACKET : 0)};
+    struct ipvs_service service = {.flags = ipvs_desired_client_flags(server)};
     const bool are_untied =
         unties(preview, preview->before, server) && unties(preview, preview->after, server);
     ipvs_ids_of(server, &ids, NULL);
@@ -110,7 +118,7 @@ static void name_cuts(struct preview *preview, struct preview_change change, str
     who_serves(old);
     for (const struct farm_server *one = old->servers; one != old->servers + old->count; one++)
         if (one->place != FARM_ABSENT && one->role != FARM_SORRY_PAGE &&
-            ipvs_is_removed(one->node, change.after))
+            removed_from(change.after, one->node))
             preview_add(preview, EFFECT_CUT, false, change.after,
                         "Virtual server %s: %s port %u leaves at once, which cuts its connections "
                         "and flows. Otherwise it would still get %s.",

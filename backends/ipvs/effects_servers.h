@@ -13,4 +13,7 @@
  */
 void ipvs_compare_servers(struct preview *preview, struct preview_change change);
 
+/** Return whether sorry servers would get the clients even if all checks passed. Any thread. */
+[[nodiscard]] bool ipvs_leaves_only_sorry_servers(const struct lyd_node *server);
+
 #endif

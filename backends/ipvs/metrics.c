@@ -5,6 +5,7 @@
 #include "backends/ipvs/metrics.h"
 
 #include "agent/datastore/lookup.h"
+#include "agent/steering/steering.h"
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director_state.h"
@@ -76,7 +77,7 @@ static void add_reals(struct metric_table *table, const struct lyd_node *node,
     const char *name = leaf_value(node, "name");
     CHILDREN(node, "real-server", child) {
         struct ipvs_destination_id id;
-        if (!ipvs_desired_enabled(child) || !ipvs_desired_destination_id(child, &service->id, &id))
+        if (!steering_takes_part(child) || !ipvs_desired_destination_id(child, &service->id, &id))
             continue;
         const struct ipvs_destination *destination = ipvs_service_find(service, &id);
         if (destination)

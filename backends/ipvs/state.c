@@ -83,17 +83,17 @@ static void add_destination(const struct reading *reading, struct lyd_node *real
     add_statistics(reading, real, &service->id, &destination->id, &destination->statistics);
 }
 
-/* A virtual server's farm, which is read only if the kernel lacks a real server. */
+/* A virtual server's farm, which is read only if the kernel's table leaves a question. */
 struct lacking {
     struct farm farm;
     size_t next; /* The nodes that get state have the farm's order, but may be fewer. */
 };
 
-/* Whether it is left out because of checks, an order or the quorum. */
-static bool is_withdrawn(const struct reading *reading, const struct entry *entry,
-                         const struct lyd_node *real, struct lacking *lacking)
+/* Return the place that who_serves() gives a real or sorry server of the state's copy. */
+static enum farm_place find_place(const struct reading *reading, const struct entry *entry,
+                                  const struct lyd_node *node, struct lacking *lacking)
 {
-    const struct lyd_node *own = edit_twin(real, entry->node);
+    const struct lyd_node *own = edit_twin(node, entry->node);
     if (!lacking->farm.count) {
         farm_read(reading->agent, entry->node, leaf_value(entry->node, "name"), &lacking->farm);
         who_serves(&lacking->farm);
@@ -102,9 +102,9 @@ static bool is_withdrawn(const struct reading *reading, const struct entry *entr
         const struct farm_server *server =
             &lacking->farm.servers[lacking->next++ % lacking->farm.count];
         if (server->node == own)
-            return server->place < FARM_PAUSED;
+            return server->place;
     }
-    return false;
+    return FARM_ACTIVE;
 }
 
 static void fill_real(const struct reading *reading, const struct entry *entry,
@@ -117,22 +117,23 @@ static void fill_real(const struct reading *reading, const struct entry *entry,
 
     if (service && ipvs_desired_destination_id(real, &service->id, &id))
         destination = ipvs_service_find(service, &id);
-    enabled = enabled && ipvs_desired_enabled(real);
-    const char *status = !enabled          ? "disabled"
-                         : !reading->known ? "unknown"
-                         : destination     ? (destination->weight ? "active" : "drained")
-                         : is_withdrawn(reading, entry, real, lacking) ? "withdrawn"
-                                                                       : "absent";
+    const char *status = !enabled || !ipvs_desired_enabled(real) ? "disabled"
+                         : !reading->known                       ? "unknown"
+                         : destination ? (destination->weight ? "active" : "drained")
+                         : find_place(reading, entry, real, lacking) < FARM_PAUSED ? "withdrawn"
+                                                                                   : "absent";
     if (number)
         state_add_number(real, "number", number);
     state_add(real, "oper-status", status);
-    if (enabled && destination && !reading->request->choices[entry->unit->rank].shallow)
+    if (enabled && destination && steering_takes_part(real) &&
+        !reading->request->choices[entry->unit->rank].shallow)
         add_destination(reading, real, service, destination);
 }
 
 /* Whether a sorry server is in the place of the real servers, and not there with weight 0. */
-static void fill_sorry(const struct entry *entry, struct lyd_node *sorry, bool lost,
-                       const struct ipvs_service *service)
+static void fill_sorry(const struct reading *reading, const struct entry *entry,
+                       struct lyd_node *sorry, const struct ipvs_service *service,
+                       struct lacking *lacking)
 {
     struct ipvs_destination_id id;
     const struct ipvs_destination *held = NULL;
@@ -141,7 +142,11 @@ static void fill_sorry(const struct entry *entry, struct lyd_node *sorry, bool l
         held = ipvs_service_find(service, &id);
     if (number)
         state_add_number(sorry, "number", number);
-    state_add_flag(sorry, "in-use", lost && held && held->weight);
+    state_add_flag(sorry, "in-use",
+                   held && held->weight &&
+                       find_place(reading, entry, sorry, lacking) == FARM_ACTIVE);
+    if (held && !reading->request->choices[entry->unit->rank].shallow)
+        state_add_number(sorry, "active-connections", held->active);
 }
 
 /* Add the state of each member of a group. */
@@ -221,7 +226,6 @@ static void fill_service(const struct reading *reading, const struct entry *entr
     if (child_node(entry->node, "bind-address"))
         state_add(node, "bind-address/oper-status", placed_name(reading, entry, enabled));
     ipvs_announce_server_state(reading->engine, node, status);
-    bool lost = steering_quorum_lost(reading->agent, leaf_value(entry->node, "name"));
     struct lacking lacking = {0};
     struct lyd_node *child;
     LY_LIST_FOR(lyd_child(node), child)
@@ -231,7 +235,7 @@ static void fill_service(const struct reading *reading, const struct entry *entr
         if (strcmp(child->schema->name, "real-server") == 0)
             fill_real(reading, entry, child, enabled, service, &lacking);
         else if (strcmp(child->schema->name, "sorry-server") == 0)
-            fill_sorry(entry, child, lost, service);
+            fill_sorry(reading, entry, child, service, &lacking);
     }
     farm_clear(&lacking.farm);
 }

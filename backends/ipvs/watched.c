@@ -1,21 +1,14 @@
 #include "backends/ipvs/watched.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/effects.h"
+#include "backends/ipvs/effects_servers.h"
 #include "backends/ipvs/model/group.h"
 #include "base/string_match.h"
 
 /* The time in which director/silence.c notices that new clients get no replies. */
 #define SILENCE_MS 14000
-
-static bool leaves_only_sorry_server(const struct lyd_node *server)
-{
-    return child_node(server, "sorry-server") &&
-           ipvs_sum_weights(server) < MAX(leaf_number(server, "health/quorum"), 1);
-}
 
 static struct watch_need judge_server(const struct watch_setting *setting)
 {
@@ -37,7 +30,7 @@ static struct watch_need judge_server(const struct watch_setting *setting)
     const bool is_unproven = (is_real && setting->is_added) || !strcmp(name, "local-real-server");
     return (struct watch_need){.kind = is_unproven ? NEED_REMARK : NEED_WATCH,
                                .remark = "the clients of ",
-                               .gives_up = leaves_only_sorry_server};
+                               .gives_up = ipvs_leaves_only_sorry_servers};
 }
 
 static struct watch_need judge_director(const struct watch_setting *setting)

@@ -70,9 +70,6 @@ static void show_details(const struct view_row *row, const struct view_status *n
     show_rows(view_real_servers.columns, reals.list, reals.count);
     free(reals.list);
     show_sorry_servers(server, NULL);
-    DATA_FOR(server, "leaving", leaving)
-        terminal_print(PLAIN, "Removed server %s still has open connections\n",
-                       format_endpoint(leaving).text);
     show_rules(server);
     if (data_find(server, "announce/reason"))
         terminal_print(PLAIN, "\nIts address is not offered to the routing daemon: %s.\n",

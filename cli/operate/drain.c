@@ -120,9 +120,13 @@ static enum status check_tag(struct session *session, const struct target *targe
 static enum status report_drained(const struct lyd_node *reply, bool is_lacking)
 {
     const uint64_t cut = data_number(reply, "connections-cut");
+    const uint64_t moved = data_number(reply, "flows-moved");
     if (cut)
-        terminal_print(WARNING, "The drain's time is over: it has cut %" PRIu64 " connection%s.\n",
-                       cut, cut == 1 ? "" : "s");
+        terminal_print(WARNING, "The drain is over: it has cut %" PRIu64 " connection%s.\n", cut,
+                       cut == 1 ? "" : "s");
+    if (moved)
+        terminal_print(PLAIN, "Drained: %" PRIu64 " UDP flow%s moved to other servers.\n", moved,
+                       moved == 1 ? " has" : "s have");
     if (is_lacking || data_find(reply, "lacking-member")) {
         terminal_print(
             WARNING,
@@ -134,7 +138,7 @@ static enum status report_drained(const struct lyd_node *reply, bool is_lacking)
                        "A member is away, and may still have clients: see 'noria group'.\n");
         return STATUS_WARNING;
     }
-    if (!cut)
+    if (!cut && !moved)
         terminal_print(GOOD, "Drained: no client is left.\n");
     return STATUS_WELL;
 }

@@ -169,7 +169,7 @@ def test_a_removed_server_keeps_its_connections_by_default(daemon, session, ipvs
         remove(session, ONE)
         assert at(ipvs) == {ONE: 0, TWO: 1}
         assert peers(6) == {TWO} and held.talks()
-        assert f"Removed server {ONE}:80 still has" in noria(daemon, "servers", "web").out
+        assert f"{ONE}:80  deleted, drains" in noria(daemon, "servers", "web").out
         daemon.kill()
         daemon.start()
         assert held.talks()
@@ -305,6 +305,6 @@ def test_a_group_drains_in_all_of_its_services(session, ipvs):
         assert held_by() == [{0}, {0}] and held.talks()
         act(session, "resume", ONE, name="both")
         session.set(servers(server("both", real(ONE, 80, operation="delete"))))
-        assert held_by() == [set(), {0}] and held.talks()
+        assert held_by() == [{0}, {0}] and held.talks()
         held.close()
         wait_for(lambda: held_by() == [set(), set()], "the removal")

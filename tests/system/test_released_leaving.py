@@ -16,7 +16,8 @@ pytestmark = pytest.mark.loopback
 RELEASES = sorted((SOURCE / "tests" / "released").glob("*.leaving"))
 DELETED, DISABLED, DRAINED = (f"198.51.100.{host}" for host in (11, 12, 13))
 LASTING = {f"web {DRAINED}": "drain", f"graceful {DISABLED}": "leave",
-           f"graceful {DRAINED}": "leave"}
+           f"graceful {DRAINED}": "leave", f"graceful {DELETED}": "leave",
+           f"web {DELETED}": "leave"}
 
 
 @pytest.fixture(name="start", params=RELEASES, ids=lambda folder: folder.stem)
@@ -48,15 +49,18 @@ def test_removed_servers_of_a_release_keep_their_orders_and_their_ends(start):
             assert deleted_in(session, "web") == deleted_in(session, "graceful") == [DELETED]
             ends = {key: seconds_of(until) - seconds_of(read(session, "order/since")[key])
                     for key, until in read(session, "order/until").items()}
-            assert ends == {f"web {DISABLED}": pytest.approx(300, abs=1)}
+            assert ends == {f"web {host}": pytest.approx(300, abs=1)
+                            for host in (DELETED, DISABLED)}
 
 
-def test_only_a_graceful_removal_of_a_release_refuses_other_orders(start):
+def test_removed_servers_of_a_release_take_a_force_down(start):
     with start(1).session() as session:
         with pytest.raises(RpcError) as refused:
-            act(session, "force-down", DISABLED, name="graceful")
+            act(session, "force-up", DISABLED, name="graceful")
         assert refused.value.tag == "in-use"
         act(session, "force-down", DISABLED)
+        act(session, "force-down", DELETED, name="graceful")
         act(session, "resume", DRAINED)  # Its connection outlasts the drain.
-        expect(session, "order/kind",
-               {**LASTING, f"web {DISABLED}": "force-down", f"web {DRAINED}": "leave"})
+        left = {**LASTING, f"web {DISABLED}": "force-down", f"web {DRAINED}": "leave"}
+        del left[f"graceful {DELETED}"]
+        expect(session, "order/kind", left)

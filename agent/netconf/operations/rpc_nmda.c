@@ -90,8 +90,8 @@ static enum outcome read_view(struct rpc *rpc, bool operational, struct view *vi
 
 static enum outcome read_intended(struct rpc *rpc, const struct reading *reading)
 {
-    AUTO_SNAPSHOT struct snapshot *effective = agent_running(rpc->agent);
-    return reading_snapshot(rpc, reading, effective);
+    AUTO_SNAPSHOT struct snapshot *intended = agent_intended(rpc->agent);
+    return reading_snapshot(rpc, reading, intended);
 }
 
 enum outcome rpc_get_data(struct rpc *rpc)

@@ -10,6 +10,8 @@ static const struct snmp_column columns[] = {
     {4, READ_ONLY, KIND_ENDPOINT, "address", NULL, NULL},
     {5, READ_ONLY, KIND_ENUM, "health/status/state", NULL, NULL},
     {6, READ_ONLY, KIND_TRUTH, "in-use", NULL, NULL},
+    {7, READ_ONLY, KIND_GAUGE, "active-connections", NULL, NULL},
+    {8, READ_ONLY, KIND_ENUM, "removal", NULL, NULL},
 };
 
 const struct snmp_table sorry_server_table = {

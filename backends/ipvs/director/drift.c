@@ -12,7 +12,6 @@
 #include "backends/ipvs/director/reconcile.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/silence.h"
-#include "backends/ipvs/director/slots.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
@@ -325,7 +324,7 @@ static int look_again(struct ipvs_drift *drift)
     int error = plan_slice(drift, &slice);
     if (!error && slice.operations.count && policy_of(engine).repair) {
         ipvs_engine_run(engine, &slice.operations, true);
-        ipvs_slots_align(engine, &slice.desired);
+        ipvs_steered_settle(engine, &slice.desired, &slice.operations);
         engine->generation++;
     }
     for (size_t i = 0; i < slice.operations.count && !error; i++)

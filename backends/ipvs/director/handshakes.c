@@ -48,6 +48,8 @@ static void add(const struct ipvs_connection *connection, struct ipvs_handshakes
     const enum ipvs_phase phase = !strcmp(connection->state, "ESTABLISHED") ? IPVS_PHASE_OPEN
                                   : !strcmp(connection->state, "CLOSE")     ? IPVS_PHASE_RESET
                                                                             : IPVS_PHASE_CLOSED;
+    found->half_closed += !strcmp(connection->state, "CLOSE_WAIT");
+    found->closing += !strcmp(connection->state, "FIN_WAIT");
     if (!strcmp(connection->state, "SYN_RECV"))
         found->half_open++;
     else if (connection->expires >= found->expires[phase])

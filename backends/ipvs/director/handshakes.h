@@ -30,6 +30,7 @@ struct ipvs_handshakes {
     struct ipvs_service_id service;
     struct ipvs_destination_id destination;
     uint32_t half_open;
+    uint32_t half_closed, closing; /**< See struct drain_count. */
     uint32_t begun; /**< The half-open connections that the last reading did not have. */
     uint32_t
         repeated; /**< The half-open connections that had a packet since they were first seen. */

@@ -1,198 +1,99 @@
 #include "backends/ipvs/director/leaving.h"
 
-#include <stdlib.h>
+#include <arpa/inet.h>
 #include <string.h>
 
-#include "agent/datastore/edit.h"
+#include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
-#include "backends/ipvs/director/part.h"
+#include "agent/steering/progress.h"
+#include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/model/desired.h"
-#include "backends/ipvs/model/hashing.h"
-#include "base/array.h"
-#include "base/clock.h"
-#include "base/hash_table.h"
+#include "backends/ipvs/model/group.h"
 
-#define SECOND ((int64_t)1000000000)
-
-void ipvs_leavers_clear(struct ipvs_leavers *leavers)
+/* Add what one service says of a leaver. The service has the flags that it gets by the commit. */
+static void judge_in(const struct ipvs_engine *engine, const struct ipvs_service *service,
+                     const struct lyd_node *server, struct steering_leaver *leaver)
 {
-    for (size_t i = 0; i < leavers->count; i++) {
-        free(leavers->list[i].virtual_server);
-        free(leavers->list[i].address);
-    }
-    free(leavers->list);
-    *leavers = (struct ipvs_leavers){0};
-}
-
-static struct steering_key key_of(const struct ipvs_leaver *leaver)
-{
-    return (struct steering_key){
-        .virtual_server = leaver->virtual_server, .address = leaver->address, .port = leaver->port};
-}
-
-static int order_leavers(const void *a, const void *b)
-{
-    const struct ipvs_leaver *one = a, *other = b;
-    int order = strcmp(one->virtual_server, other->virtual_server);
-    if (!order)
-        order = strcmp(one->address, other->address);
-    return order ? order : one->port - other->port;
-}
-
-/* Of a group, a real server may be busy in many services. */
-static void drop_duplicates(struct ipvs_leavers *leavers)
-{
-    size_t kept = 0;
-    if (leavers->count)
-        qsort(leavers->list, leavers->count, sizeof *leavers->list, order_leavers);
-    for (size_t i = 0; i < leavers->count; i++) {
-        if (!kept || order_leavers(&leavers->list[kept - 1], &leavers->list[i])) {
-            leavers->list[kept++] = leavers->list[i];
-            continue;
-        }
-        free(leavers->list[i].virtual_server);
-        free(leavers->list[i].address);
-    }
-    leavers->count = kept;
-}
-
-static void add_leaver(struct ipvs_leavers *leavers, const char *name, const struct lyd_node *real,
-                       const struct lyd_node *removal)
-{
-    ARRAY_APPEND(leavers->list, leavers->count, leavers->room,
-                 {.virtual_server = xstrdup(name),
-                  .address = xstrdup(leaf_value(real, "address")),
-                  .port = (uint16_t)leaf_number(real, "port"),
-                  .timeout = (int64_t)leaf_number_or(removal, "timeout", STEERING_LEAVE_SECONDS),
-                  .is_graceful = removal,
-                  .ties = steering_waits_for_ties(removal)});
-}
-
-bool *ipvs_leaving_mark_desired(const struct ipvs_service *service, const struct ipvs_service *held)
-{
-    bool *desired = xcalloc(held->count, sizeof *desired);
-    for (size_t i = 0; i < service->count; i++) {
-        const struct ipvs_destination *found =
-            ipvs_service_find(held, &service->destinations[i].id);
-        if (found)
-            desired[found - held->destinations] = true;
-    }
-    return desired;
-}
-
-bool ipvs_is_removed(const struct lyd_node *node, const struct lyd_node *after)
-{
-    const struct lyd_node *found = edit_twin(node, after);
-    if ((found && ipvs_desired_enabled(found)) || !ipvs_desired_enabled(node))
-        return false;
-    struct steering_key key = steering_key_of(node, NULL);
-    key.sorry = false;
-    found = steering_configured_in(after, &key);
-    return !found || !ipvs_desired_enabled(found);
-}
-
-/*
- * One server as it was before: keep it if it is gone, held and busy.
- * @param desired The result of ipvs_leaving_mark_desired(), which is made on first use.
- */
-static void keep(struct ipvs_part *part, const struct lyd_node *real, struct ipvs_service *service,
-                 const struct ipvs_service *held, bool **desired)
-{
+    const struct steering *steering = engine->backend->agent->steering;
+    const struct lyd_node *setting = child_node(server, "graceful-removal");
     struct ipvs_destination_id id;
-    if (!ipvs_is_removed(real, service->node) ||
-        !ipvs_desired_destination_id(real, &service->id, &id))
+    const struct ipvs_destination *held =
+        ipvs_desired_destination_id(leaver->node, &service->id, &id)
+            ? ipvs_service_find(service, &id)
+            : nullptr;
+    if (!held || ipvs_desired_has_rival(server, leaver->node, &service->id))
         return;
-    const struct lyd_node *removal = child_node(service->node, "graceful-removal");
-    const struct ipvs_destination *was = ipvs_service_find(held, &id);
-    if (!was ||
-        !(was->active + was->inactive + (steering_waits_for_ties(removal) ? was->persistent : 0)))
-        return;
-    if (!*desired)
-        *desired = ipvs_leaving_mark_desired(service, held);
-    bool *stays = &(*desired)[was - held->destinations];
-    if (!*stays || !removal) /* A drain may be what keeps the server. */
-        add_leaver(&part->leavers, leaf_value(service->node, "name"), real, removal);
-    if (*stays)
-        return;
-    struct ipvs_destination quiet = *was;
-    quiet.weight = 0;
-    quiet.node = service->node;
-    *ipvs_service_add(service) = quiet;
-    *stays = true;
+    leaver->connections += held->active;
+    leaver->flows += ipvs_count_flows(&service->id, held);
+    /* In a group, the clients may be another member's. */
+    leaver->stays |= (setting || ipvs_weight_0_suffices(engine, service)) &&
+                     (held->active || held->inactive || progress_has_company(steering) ||
+                      (held->persistent && steering_waits_for_ties(setting)));
 }
 
-/* A virtual server as it was before, by its name. */
-struct former {
-    struct hash_link link;
-    const struct lyd_node *node;
-};
-
-static void plan_service(struct ipvs_part *part, struct ipvs_service *service,
-                         const struct ipvs_service *held, const struct hash_table *formers)
+void ipvs_leaving_judge(struct ipvs_directors *directors, const struct lyd_node *server,
+                        struct steering_leaver *leavers, size_t count)
 {
-    /* By default, a server leaves at once if it would still get clients. It may be switched off. */
-    if (!held || (!child_node(service->node, "graceful-removal") &&
-                  !ipvs_weight_0_suffices(part->engine, service)))
+    const char *director = ipvs_desired_director(server);
+    struct ipvs_engine *engine = ipvs_directors_find(directors, director);
+    CLEANUP(ipvs_table_clear) struct ipvs_table held = {};
+    CLEANUP(ipvs_ids_clear) struct ipvs_ids ids = {};
+    if (!engine || !engine->sock || ipvs_ids_of(server, &ids, nullptr) != DONE ||
+        strcmp(director, ipvs_desired_director(lyd_parent(leavers->node))) != 0)
         return;
-    const struct former *before = hash_table_find_text(formers, leaf_value(service->node, "name"));
-    /* Without a former one of its name, it is the service's former owner under a new name. */
-    const struct lyd_node *was = before ? before->node : held->node;
-    AUTO_FREE bool *desired = NULL;
-    CHILDREN(was, "real-server", real)
-        keep(part, real, service, held, &desired);
-    CHILDREN(was, "sorry-server", sorry)
-        if (steering_is_backup(was, sorry))
-            keep(part, sorry, service, held, &desired);
-    if (desired)
-        ipvs_hashing_adapt(service);
+    const int error = ipvs_engine_read(engine, ids.list, ids.count, &held);
+    if (error) {
+        ipvs_engine_lost(engine, error);
+        return;
+    }
+    for (struct ipvs_service *at = held.services; at != held.services + held.count; at++) {
+        ipvs_service_sort(at);
+        at->flags = ipvs_desired_client_flags(server);
+        for (size_t i = 0; i < count; i++)
+            judge_in(engine, at, server, &leavers[i]);
+    }
+    const bool is_standby = progress_is_standby(directors->backend->agent->steering, server);
+    for (size_t i = 0; i < count; i++)
+        leavers[i].is_on_standby = is_standby && leavers[i].stays;
 }
 
-void ipvs_leaving_plan(struct ipvs_part *part)
+static void report_loss(struct agent *agent, const struct ipvs_operation *operation)
 {
-    CLEANUP(ipvs_index_clear) struct ipvs_index held = {0};
-    struct hash_table by_name = {0};
-    AUTO_FREE struct former *formers = xcalloc(part->before_count, sizeof *formers);
-    ipvs_index_make(&part->held, &held);
-    for (size_t i = 0; i < part->before_count; i++) {
-        formers[i].node = part->before[i]->node;
-        hash_table_add_text(&by_name, &formers[i].link, leaf_value(formers[i].node, "name"));
-    }
-    ipvs_leavers_clear(&part->leavers);
-    for (size_t i = 0; i < part->desired.count; i++) {
-        struct ipvs_service *service = &part->desired.services[i];
-        plan_service(part, service, ipvs_index_find(&held, &service->id), &by_name);
-    }
-    drop_duplicates(&part->leavers);
-    hash_table_clear(&by_name);
+    const struct ipvs_destination *gone = operation->old_destination;
+    const struct steering_loss loss = {gone->active, ipvs_count_flows(operation->id, gone)};
+    const struct lyd_node *server = operation->service->node;
+    char address[INET6_ADDRSTRLEN];
+    if ((!loss.cut && !loss.moved) || progress_is_standby(agent->steering, server))
+        return;
+    struct steering_key key = {
+        leaf_value(server, "name"),
+        inet_ntop(gone->id.family, gone->id.address, address, sizeof address), gone->id.port,
+        false};
+    steering_count_loss(agent, &key, loss);
+    key.port = 0; /* That port stands for the service's. */
+    if (gone->id.port && gone->id.port == operation->id->port)
+        steering_count_loss(agent, &key, loss);
 }
 
-void ipvs_leaving_order(struct agent *agent, const struct ipvs_leavers *leavers,
-                        void (*done)(void *arg, enum outcome outcome, struct error *err), void *arg)
+void ipvs_leaving_report(const struct ipvs_engine *engine, const struct ipvs_table *desired,
+                         const struct ipvs_operations *operations)
 {
-    for (size_t i = 0; i < leavers->count; i++) {
-        struct ipvs_leaver *leaver = &leavers->list[i];
-        struct steering_key key = key_of(leaver);
-        struct steering_order order = {.kind = STEERING_ORDER_LEAVE,
-                                       .source = STEERING_OF_REMOVAL,
-                                       .since = clock_now(),
-                                       .ties = leaver->ties,
-                                       .is_graceful = leaver->is_graceful};
-        if (leaver->timeout)
-            order.until = order.since + leaver->timeout * SECOND;
-        leaver->before = steering_get_order(agent, &key, STEERING_OF_REMOVAL);
-        leaver->ordered = true;
-        steering_set_order(agent, &key, &order, done, arg);
+    struct agent *agent = engine->backend->agent;
+    for (size_t i = 0; i < operations->count; i++) {
+        const struct ipvs_operation *operation = &operations->list[i];
+        if (operation->verb == IPVS_DELETE && operation->old_destination && operation->service &&
+            !operation->result)
+            report_loss(agent, operation);
     }
-}
-
-void ipvs_leaving_take_back(struct agent *agent, struct ipvs_leavers *leavers)
-{
-    for (size_t i = 0; i < leavers->count; i++) {
-        struct steering_key key = key_of(&leavers->list[i]);
-        if (!leavers->list[i].ordered)
-            continue;
-        leavers->list[i].ordered = false;
-        steering_set_order(agent, &key, &leavers->list[i].before, NULL, NULL);
-    }
+    for (size_t i = 0; i < desired->count; i++)
+        for (size_t k = 0; k < desired->services[i].count; k++) {
+            const struct ipvs_destination *at = &desired->services[i].destinations[k];
+            if (!at->stay)
+                continue;
+            struct steering_key key =
+                steering_key_of(at->node, leaf_value(desired->services[i].node, "name"));
+            key.sorry = false;
+            steering_set_stay(agent, &key, at->stay);
+        }
 }

@@ -8,7 +8,6 @@
 #include "backends/ipvs/director/drift.h"
 #include "backends/ipvs/director/preset.h"
 #include "backends/ipvs/director/report.h"
-#include "backends/ipvs/director/slots.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/ways.h"
 #include "backends/ipvs/kernel/area.h"
@@ -20,7 +19,6 @@
 static void clear_plan(struct ipvs_part *part)
 {
     ipvs_operations_clear(&part->operations);
-    ipvs_leavers_clear(&part->leavers);
     ipvs_table_clear(&part->desired);
     ipvs_table_clear(&part->held);
     ipvs_tuning_clear(&part->tuning);
@@ -128,7 +126,6 @@ enum outcome ipvs_part_plan(struct ipvs_part *part, struct error *err)
         return outcome;
     mark_owners(part);
     ipvs_steer(engine, &part->desired, &part->held, true);
-    ipvs_leaving_plan(part);
     ipvs_plan(&part->desired, &part->held, &part->operations);
     if (part->tuned)
         outcome = ipvs_tuning_plan(&part->tuning, engine, &part->director_before,
@@ -310,7 +307,7 @@ enum outcome ipvs_part_apply(struct ipvs_part *part, struct error *err)
             ipvs_preset_resume(part->engine, &part->director_before, &part->director_after);
         if (part->held.count) /* else the operations have noted all of it */
             ipvs_ledger_know(part->engine->ledger, &part->desired);
-        ipvs_slots_align(part->engine, &part->desired);
+        ipvs_steered_settle(part->engine, &part->desired, &part->operations);
         ipvs_report_undone(part->engine, &part->operations, false);
         note_taken(part);
         note_groups(part);

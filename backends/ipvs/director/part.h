@@ -6,7 +6,6 @@
 #define NORIA_IPVS_PART_H
 
 #include "backends/ipvs/director/engine.h"
-#include "backends/ipvs/director/leaving.h"
 #include "backends/ipvs/director/tuning.h"
 
 /** One director's part of a transaction. With only `engine` set, it changes nothing. */
@@ -42,7 +41,7 @@ struct ipvs_part {
     struct ipvs_table held;
     struct ipvs_operations operations;
     struct ipvs_tuning tuning;
-    struct ipvs_leavers leavers; /**< The removed real servers that stay while they drain. */
+
     uint64_t generation; /**< The value of engine->generation when the operations were planned. */
     /** The change counter of agent/steering when the operations were planned. */
     uint64_t steering;

@@ -8,7 +8,6 @@
 #include "backends/ipvs/director/placement.h"
 #include "backends/ipvs/director/preset.h"
 #include "backends/ipvs/director/report.h"
-#include "backends/ipvs/director/slots.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/tuning.h"
 #include "backends/ipvs/director/ways.h"
@@ -244,7 +243,7 @@ int ipvs_engine_reconcile(struct ipvs_engine *engine, bool *listed)
             log_errors(&operations);
         if (!failed || !again)
             log_summary(engine, &operations, desired.count);
-        ipvs_slots_align(engine, &desired);
+        ipvs_steered_settle(engine, &desired, &operations);
         engine->missing = failed + ipvs_tuning_reconcile(engine, again);
         engine->missing += place(engine, again);
         if (desired.count)

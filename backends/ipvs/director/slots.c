@@ -1,6 +1,7 @@
 #include "backends/ipvs/director/slots.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/datastore/lookup.h"
 #include "backends/ipvs/kernel/area.h"
@@ -22,10 +23,9 @@ void ipvs_slots_align(struct ipvs_engine *engine, const struct ipvs_table *desir
         const struct ipvs_service *service = &desired->services[i];
         for (size_t k = 0; k < service->count && !strcmp(service->scheduler, "mh"); k++) {
             const struct ipvs_destination *quiet = &service->destinations[k];
-            /* A server that only stays for its connections has the service's node. */
-            if (quiet->weight || quiet->node == service->node)
+            if (quiet->weight)
                 continue;
-            const uint32_t weight = (uint32_t)leaf_number_or(quiet->node, "weight", 1);
+            const uint32_t weight = (uint32_t)MAX(leaf_number_or(quiet->node, "weight", 1), 1);
             if (!ipvs_ledger_lacks_last_weight(engine->ledger, &service->id, quiet, weight))
                 continue;
             struct ipvs_destination *weighted = pool_take(&pool, 1, sizeof *weighted);

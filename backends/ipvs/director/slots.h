@@ -3,9 +3,8 @@
  *
  * mh shares its slots out by each destination's last weight other than 0 (last_weight in
  * ip_vs_mh.c), which the kernel does not show. So a destination that was set to 0 keeps its slots,
- * and one that was added with 0 has none. Two directors would then choose differently. Here, a real
- * server that drains or has failed gets the slots of its configured weight. A server that is not
- * meant to have clients, such as one with the setting "weight 0", is left out of the table instead.
+ * and one that was added with 0 has none. Two directors would then choose differently. Here, each
+ * destination with weight 0 gets the slots of its configured weight, or else of the weight 1.
  *
  * Core thread.
  */

@@ -117,10 +117,17 @@ struct steer {
     struct farm farm;
 };
 
-/*
- * Give a destination its place and weight, and return whether it is in the table. One that only
- * stays for its connections gets the service's node, like a real server that leaves.
- */
+/* Before anybody has decided, the kernel's counts say whether a server has clients. */
+static bool has_clients(const struct steer *steer, const struct ipvs_destination_id *id,
+                        bool is_idle)
+{
+    const struct ipvs_destination *was = steer->held ? ipvs_service_find(steer->held, id) : NULL;
+    /* UDP flows and sticky clients would renew the other entries for ever. */
+    return was && (!steer->sweeps || was->active || (is_idle && was->persistent) ||
+                   (was->inactive && (is_idle || steer->farm.quiesces)));
+}
+
+/* Give a destination its place and weight, and return whether it is in the table. */
 static bool place(const struct steer *steer, const struct farm_server *server,
                   struct ipvs_destination *destination)
 {
@@ -128,58 +135,36 @@ static bool place(const struct steer *steer, const struct farm_server *server,
     destination->weight = server->weight;
     if (is_idle ? strcmp(steer->service->scheduler, "mh") != 0 : server->place != FARM_LINGERING)
         return server->place != FARM_ABSENT;
-    const struct ipvs_destination *was =
-        steer->held ? ipvs_service_find(steer->held, &destination->id) : NULL;
-    destination->node = steer->service->node;
-    /* UDP flows and sticky clients would renew the other entries for ever. */
-    return was && (!steer->sweeps || was->active || (is_idle && was->persistent) ||
-                   (was->inactive && (is_idle || steer->farm.quiesces)));
+    destination->stay = is_idle                                                ? STAY_IDLE
+                        : server->role == FARM_BACKUP && !steer->farm.quiesces ? STAY_SERVING
+                                                                               : STAY_HELD;
+    return server->stay ? steering_stays(server->stay)
+                        : has_clients(steer, &destination->id, is_idle);
 }
 
-/* The farm has the destinations and then the sorry servers, in the same order. */
+/* The farm has the destinations and then the sorry servers, in the same order, and perhaps more. */
 static void place_servers(struct steer *steer, const char *name)
 {
     struct ipvs_service *service = steer->service;
-    const size_t reals = service->count;
     size_t kept = 0;
     farm_read(steer->engine->backend->agent, service->node, name, &steer->farm);
     ask_who_serves(steer->engine, service, &steer->farm);
-    for (size_t i = 0; i < reals; i++)
-        if (place(steer, &steer->farm.servers[i], &service->destinations[i]))
+    const struct farm_server *server = steer->farm.servers;
+    for (size_t i = 0; i < service->count; i++) {
+        while (server->node != service->destinations[i].node)
+            server++;
+        if (place(steer, server, &service->destinations[i]))
             service->destinations[kept++] = service->destinations[i];
+    }
     service->count = kept;
     for (size_t i = 0; i < service->sorry_count; i++) {
         struct ipvs_destination sorry = service->sorry[i];
         struct ipvs_destination *real = desired_already(service, kept, &sorry.id);
-        if (place(steer, &steer->farm.servers[reals + i], &sorry) && (!real || sorry.weight))
+        while (server->node != sorry.node)
+            server++;
+        if (place(steer, server, &sorry) && (!real || sorry.weight))
             add_destination(service, real, &sorry, sorry.node);
     }
-}
-
-/* A removed server stays as the kernel has it, with weight 0, under its removal or another order.
- */
-static void keep_leaving(const struct steer *steer, const struct steering_row *row, bool *desired)
-{
-    struct ipvs_service *service = steer->service;
-    const struct steering_order *order = &row->server.order;
-    const struct steering_key key = {.address = row->address, .port = row->port};
-    struct ipvs_destination_id id;
-    if (!steering_keeps_connections(order) ||
-        !ipvs_destination_id_parse(row->address, row->port, &service->id, &id))
-        return;
-    const struct ipvs_destination *stays = ipvs_service_find(steer->held, &id);
-    if (!stays || desired[stays - steer->held->destinations])
-        return;
-    const struct lyd_node *real = steering_configured_in(service->node, &key);
-    if (!order->leaves &&
-        ((real && ipvs_desired_enabled(real)) || child_node(service->node, "graceful-removal") ||
-         !ipvs_weight_0_suffices(steer->engine, service) ||
-         (steer->sweeps && !(stays->active + stays->inactive))))
-        return;
-    desired[stays - steer->held->destinations] = true;
-    struct ipvs_destination quiet = *stays;
-    quiet.weight = 0;
-    add_destination(service, NULL, &quiet, service->node);
 }
 
 /* Return a copy of the destination that backup.h chooses. Its node is NULL if there is none. */
@@ -226,18 +211,10 @@ static void steer_service(struct steer *steer)
     struct ipvs_service *service = steer->service;
     const char *name = leaf_value(service->node, "name");
     const struct ipvs_destination own = find_own(steer->engine, service);
-    struct steering_row *rows;
-    size_t count;
     /* Otherwise each real server has its configured weight. */
     if (steering_knows(agent, service->node, name) || service->sorry_count ||
         !strcmp(service->scheduler, "mh"))
         place_servers(steer, name);
-    steering_orders(agent, name, &rows, &count);
-    bool *desired = count && steer->held ? ipvs_leaving_mark_desired(service, steer->held) : NULL;
-    for (size_t i = 0; desired && i < count; i++)
-        keep_leaving(steer, &rows[i], desired);
-    free(desired);
-    free(rows);
     if (own.node)
         schedule_only(agent, service, own);
     ipvs_hashing_adapt(service);
@@ -258,6 +235,13 @@ void ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
     }
     ipvs_index_clear(&index);
     farm_clear(&steer.farm);
+}
+
+void ipvs_steered_settle(struct ipvs_engine *engine, const struct ipvs_table *desired,
+                         const struct ipvs_operations *operations)
+{
+    ipvs_slots_align(engine, desired);
+    ipvs_leaving_report(engine, desired, operations);
 }
 
 /* -- A pass over some virtual servers --------------------------------------------------------- */
@@ -345,7 +329,7 @@ static int pass(struct ipvs_engine *engine, const char *const *names, size_t cou
         ipvs_steer(engine, &desired, &held, true);
         ipvs_plan(&desired, &held, &operations);
         failed = run(engine, &operations);
-        ipvs_slots_align(engine, &desired);
+        ipvs_steered_settle(engine, &desired, &operations);
     }
     if (error && engine->sock)
         ipvs_engine_lost(engine, error);
@@ -432,6 +416,13 @@ static void on_changed(void *arg, const char *const *names, size_t count)
     ipvs_steered_soon(arg, names, count);
 }
 
+static void judge_leavers(void *arg, const struct lyd_node *server, struct steering_leaver *leavers,
+                          size_t count)
+{
+    const struct ipvs_steered *steered = arg;
+    ipvs_leaving_judge(steered->directors, server, leavers, count);
+}
+
 static void on_standing(void *arg, const char *kind, const char *name)
 {
     struct ipvs_steered *steered = arg;
@@ -446,7 +437,8 @@ struct ipvs_steered *ipvs_steered_begin(struct ipvs_directors *directors)
 {
     struct ipvs_steered *steered = xcalloc(1, sizeof *steered);
     steered->directors = directors;
-    steered->follower = (struct steering_follower){.changed = on_changed, .arg = steered};
+    steered->follower = (struct steering_follower){
+        .changed = on_changed, .judge_leavers = judge_leavers, .arg = steered};
     uv_idle_init(directors->backend->loop, &steered->turn);
     steered->turn.data = steered;
     steered->roles = (struct standing_follower){.changed = on_standing, .arg = steered};

@@ -1,7 +1,7 @@
 /*
  * Adjusts the desired IPVS table for health check results and operators' overrides (together called
- * steering, see agent/steering). who_serves() gives each server its place and weight. Removed
- * servers stay while they drain. This file also writes changes of steering to the kernel.
+ * steering, see agent/steering). who_serves() gives each server its place and weight.
+ * This file also writes changes of steering to the kernel.
  *
  * Core thread.
  */
@@ -22,11 +22,15 @@ struct ipvs_steered;
  * Adjust an engine's desired table for health check results and operators' overrides. Any thread.
  * @param desired The table from ipvs_desired(). It is changed in place.
  * @param held The kernel's state of these services. Its destinations get sorted.
- * @param sweeps Leave out each server that stayed only for its connections, and has none in `held`.
- *     The periodic comparison (drift.h) removes such servers if nothing else does.
+ * @param sweeps `held` has the counts of connections. So leave out each server that could stay for
+ *     its clients but has none there, unless another member has.
  */
 void ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
                 struct ipvs_table *held, bool sweeps);
+
+/** Do what is left after a table from ipvs_steer() has been written by these operations. */
+void ipvs_steered_settle(struct ipvs_engine *engine, const struct ipvs_table *desired,
+                         const struct ipvs_operations *operations);
 
 /** Return how a slow start works with a scheduler, such as "wlc". Any thread. */
 enum farm_ramp ipvs_find_ramp(const char *scheduler);

@@ -153,6 +153,13 @@ bool ipvs_service_reschedules(const struct ipvs_service *service, bool unties)
             service->flags & IP_VS_SVC_F_ONEPACKET);
 }
 
+uint32_t ipvs_count_flows(const struct ipvs_service_id *service,
+                          const struct ipvs_destination *destination)
+{
+    const bool has_states = service->protocol == IPPROTO_TCP || service->protocol == IPPROTO_SCTP;
+    return has_states ? 0 : destination->inactive;
+}
+
 bool ipvs_service_takes_clients(const struct ipvs_service *service)
 {
     for (size_t i = 0; i < service->count; i++)

@@ -78,6 +78,7 @@ struct ipvs_destination {
     struct ipvs_statistics statistics;
 
     const struct lyd_node *node; /**< The real-server node, only in a desired table. Borrowed. */
+    uint8_t stay; /**< In a desired table, the enum steering_stay of one that only has clients. */
 };
 
 /** A service: what the configuration calls a virtual server. */
@@ -149,6 +150,13 @@ bool ipvs_service_takes_clients(const struct ipvs_service *service);
  * @param unties The parameter expire-quiescent-template is on.
  */
 bool ipvs_service_reschedules(const struct ipvs_service *service, bool unties);
+
+/**
+ * Return a destination's UDP flows, which IPVS counts as inactive connections. With a firewall
+ * mark, that count also has the TCP connections that are not established.
+ */
+[[nodiscard]] uint32_t ipvs_count_flows(const struct ipvs_service_id *service,
+                                        const struct ipvs_destination *destination);
 
 /** Format a service's identity, such as "tcp 10.0.0.1:80" or "ipv4 mark 7". Return `text`. */
 const char *ipvs_service_text(const struct ipvs_service_id *id, char text[IPVS_TEXT_SIZE]);

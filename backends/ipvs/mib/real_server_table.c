@@ -46,6 +46,10 @@ static const struct snmp_column columns[] = {
     {34, READ_ONLY, KIND_TIME_SINCE, "order/since", NULL, NULL},
     {35, READ_ONLY, KIND_ENUM, "order/source", NULL, NULL},
     {36, READ_ONLY, KIND_STRING, "order/tag", NULL, NULL},
+    {37, READ_ONLY, KIND_ENUM, "removal", NULL, NULL},
+    {38, READ_ONLY, KIND_GAUGE, "order/connections-left", NULL, NULL},
+    {39, READ_ONLY, KIND_GAUGE, "order/connections-cut", NULL, NULL},
+    {40, READ_ONLY, KIND_GAUGE, "order/flows-moved", NULL, NULL},
 };
 
 const struct snmp_table real_server_table = {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/datastore/lookup.h"
+#include "agent/steering/steering.h"
 #include "backends/ipvs/model/group.h"
 
 /* How packets are encapsulated, and the node that says so. */
@@ -241,12 +242,41 @@ static enum outcome read_service(struct work *work, const struct ipvs_service_id
     return outcome;
 }
 
+uint32_t ipvs_desired_client_flags(const struct lyd_node *server)
+{
+    return (child_node(server, "persistence") ? IP_VS_SVC_F_PERSISTENT : 0) |
+           (leaf_flag(server, "one-packet") ? IP_VS_SVC_F_ONEPACKET : 0);
+}
+
+bool ipvs_desired_has_rival(const struct lyd_node *server, const struct lyd_node *node,
+                            const struct ipvs_service_id *service)
+{
+    struct steering_key key = steering_key_of(node, NULL);
+    if (!service->port || (key.port && key.port != service->port))
+        return false;
+    key.port = key.port ? 0 : service->port;
+    const struct lyd_node *rival = steering_configured_in(server, &key);
+    return steering_is_removed(rival) ? key.port != 0 : rival && ipvs_desired_enabled(rival);
+}
+
+/* No removed server makes a configuration invalid. It leaves if the new settings do not fit it. */
+static void add_removed(const struct work *work, const struct lyd_node *node)
+{
+    struct work quiet = *work;
+    quiet.err = NULL;
+    if (!ipvs_desired_has_rival(work->node, node, &work->service->id) &&
+        add_destination(&quiet, node) != DONE)
+        work->service->count--;
+}
+
 /* The destinations of one of the lists of an entry. */
 static enum outcome add_destinations(const struct work *work, const char *list)
 {
     enum outcome outcome = DONE;
     CHILDREN(work->node, list, child) {
-        if (ipvs_desired_enabled(child))
+        if (steering_is_removed(child))
+            add_removed(work, child);
+        else if (ipvs_desired_enabled(child))
             outcome = add_destination(work, child);
         if (outcome != DONE)
             return outcome;

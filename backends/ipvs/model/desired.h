@@ -34,4 +34,15 @@ enum outcome ipvs_desired(const struct entry *entry, struct ipvs_table *table, s
 enum outcome ipvs_desired_services(const struct entry *entry, struct ipvs_table *table,
                                    struct error *err);
 
+/** Return those flags of a virtual server's services that ipvs_service_reschedules() reads. */
+[[nodiscard]] uint32_t ipvs_desired_client_flags(const struct lyd_node *server);
+
+/**
+ * Return whether another server of `server` takes the destination of a removed one. To the kernel,
+ * the port 0 and the service's port are the same.
+ */
+[[nodiscard]] bool ipvs_desired_has_rival(const struct lyd_node *server,
+                                          const struct lyd_node *node,
+                                          const struct ipvs_service_id *service);
+
 #endif
