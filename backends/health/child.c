@@ -209,13 +209,15 @@ static void take_result(struct health_child *child, const char *text, const char
     if (sscanf(text, CHILD_RESULT_FORMAT CHILD_CERTIFICATE_FORMAT, &number, &run, &ending, &weight,
                &adjust, &microseconds, &flags, &begin, &end, &role) < CHILD_RESULT_FIELDS ||
         !number || number >= child->count || ending < CHECK_PASSED || ending > CHECK_UNABLE ||
-        weight < CHECK_WEIGHT_NONE || weight > HEALTH_WEIGHT_MAX)
+        weight < CHECK_WEIGHT_NONE || weight > HEALTH_WEIGHT_MAX ||
+        (unsigned)flags / CHILD_REASON > REASON_HOST_GONE)
         return;
     struct child_check *check = child->checks[number];
     if (!check || !check->running || check->run != run)
         return;
     const struct check_result result = {(enum check_ending)ending, weight, adjust,
                                         flags & CHILD_HAS_ERROR ? error : NULL};
+    check->job->reason = (enum reason)(flags / CHILD_REASON);
     check->job->unheard = flags & CHILD_UNHEARD;
     check->job->refused = flags & CHILD_REFUSED;
     check->job->certificate = (struct check_certificate){begin, end, role};

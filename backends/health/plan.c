@@ -181,6 +181,33 @@ static enum outcome refuse_port(const struct health_server *server, const struct
                   server_kind(server));
 }
 
+static bool only_connects(const struct probe_wish *wish)
+{
+    return !strcmp(wish->checker->name, "tcp")
+               ? !child_node(wish->config, "step")
+               : !strcmp(wish->checker->name, "udp") && !leaf_value(wish->config, "require-reply");
+}
+
+static enum reason_aim find_aim(const struct health_server *server, const struct probe_wish *wish)
+{
+    const struct health_service *service = server->service;
+    const char *type = wish->checker->name;
+    const bool is_udp = !strcmp(type, "udp") || !strcmp(type, "radius") ||
+                        leaf_is(wish->config, "transport", "udp");
+    const union socket_address *checked = check_destination(&wish->target);
+    union socket_address own;
+    socket_address_parse(server->address,
+                         server->port ? server->port : (uint16_t)atoi(service->virtual_port), &own);
+    if (!check_address_same(checked, &own))
+        return AIM_ELSEWHERE;
+    const bool has_protocol =
+        !strcmp(service->protocol, is_udp ? "udp" : "tcp") || !strcmp(service->protocol, "fwm");
+    return !wish->checker->portless && has_protocol &&
+                   socket_address_port(checked) == socket_address_port(&own)
+               ? AIM_PORT
+               : AIM_HOST;
+}
+
 static enum outcome read_pattern(const struct health_service *service, const struct lyd_node *check,
                                  const struct defaults *defaults, struct error *err)
 {
@@ -205,6 +232,7 @@ static enum outcome read_pattern(const struct health_service *service, const str
         .name = leaf_value(check, "name"),
         .number = entry_row_number(defaults->entry, check),
         .rule = rule_of(check, &defaults->rule),
+        .only_connects = only_connects(&wish),
         .weight = CHECK_WEIGHT_NONE,
         .subscriber.noted = check_noted,
         .subscriber.warmup = time_of(
@@ -237,6 +265,7 @@ static enum outcome add_check(struct health_server *server, const struct lyd_nod
         return refuse_port(server, check, err);
     *added = defaults->pattern->check;
     added->server = server;
+    added->aim = find_aim(server, &wish);
     added->by_way = wish.target.toward.any.sa_family != AF_UNSPEC;
     server->by_way = server->by_way || added->by_way;
     server->check_count++;

@@ -59,6 +59,9 @@ static void note_result(struct health_probe *probe, const struct probe_result *r
     status->failures += result->ending == CHECK_FAILED;
     status->last_run = clock_in(-(int64_t)age);
     status->passed_at = result->ending == CHECK_PASSED ? probe->known_at : 0;
+    status->answered_at = result->ending == CHECK_FAILED && result->reason == REASON_WRONG_ANSWER
+                              ? probe->known_at
+                              : 0;
     if (result->ending == CHECK_PASSED && !status->latency)
         status->latency = xcalloc(1, sizeof(*status->latency));
     if (result->ending == CHECK_PASSED)
@@ -210,6 +213,9 @@ static void finish(struct health_probe *probe, struct probe_result result)
     result.silence = run->job.refused   ? PROBE_REFUSED
                      : run->job.unheard ? PROBE_SILENT
                                         : PROBE_HEARD;
+    result.reason = run->job.reason              ? run->job.reason
+                    : run->job.checker->portless ? REASON_LOCAL
+                                                 : REASON_WRONG_ANSWER;
     end_run(probe);
     health_drops_excuse(&probe->settings->engine->drops, &run->job, run->started, &result);
     health_source_excuse(probe->settings->engine, &run->job, &probe->answered, &result, of_source);
@@ -424,6 +430,7 @@ static void start(struct health_probe *probe, uint64_t now, bool lost)
     run->started = now;
     run->job.phase = "connecting";
     run->job.silence = CHECK_FAILED;
+    run->job.reason = REASON_UNTOLD;
     run->job.unheard = run->job.refused = run->job.extended = false;
     run->job.certificate = (struct check_certificate){0};
     if (lost) {

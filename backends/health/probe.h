@@ -43,6 +43,7 @@ struct probe_result {
     uint64_t latency;  /**< Nanoseconds. */
     const char *error; /**< The error message, or NULL. Borrowed for the call. */
     enum probe_silence silence;
+    enum reason reason;       /**< Valid with CHECK_FAILED. */
     bool certificate_changed; /**< The status has another `certificate_end` or `expiring`. */
 };
 
@@ -64,8 +65,9 @@ struct probe_subscriber {
 
 /** Results of a probe, guarded by health_engine.lock. */
 struct probe_status {
-    int64_t last_run;   /**< In nanoseconds since 1970 UTC, or 0 before the first run. */
-    uint64_t passed_at; /**< When the last run ended, by uv_hrtime(), or 0 unless it passed. */
+    int64_t last_run;     /**< In nanoseconds since 1970 UTC, or 0 before the first run. */
+    uint64_t passed_at;   /**< When the last run ended, by uv_hrtime(), or 0 unless it passed. */
+    uint64_t answered_at; /**< When it began, or 0 unless it got a wrong answer. */
     /** Covers only the runs that passed, and is NULL before the first of them. Owned. */
     struct latency *latency;
     uint64_t runs, failures;

@@ -98,12 +98,17 @@ void server_update_steering(struct health_server *server)
         .is_new = server->newness == NEW_HELD && server->check_count,
         .may_stay = server->may_stay,
         .ramp_step = find_ramp_step(server),
+        .failure = reason_to_failure(server->why.reason),
+        .port_is_dead = server->why.port_is_dead,
+        .has_other_role = server->why.reason && server_has_other_role(server),
     };
     const struct steering_verdict *told = &server->told;
     if (server->told_once && told->health == verdict.health && told->weight == verdict.weight &&
         told->inhibit == verdict.inhibit && told->fresh == verdict.fresh &&
         told->is_new == verdict.is_new && told->may_stay == verdict.may_stay &&
-        told->ramp_step == verdict.ramp_step)
+        told->ramp_step == verdict.ramp_step && told->failure == verdict.failure &&
+        told->port_is_dead == verdict.port_is_dead &&
+        told->has_other_role == verdict.has_other_role)
         return;
     uv_mutex_lock(&service->engine->lock);
     server->told = verdict;
@@ -139,19 +144,68 @@ static void remember(struct health_server *server, const struct health_occasion 
     };
 }
 
+/* Return why a server is down. The last reason holds until a failed check has one. */
+static struct reason_server find_why(const struct health_server *server)
+{
+    AUTO_FREE struct reason_check *checks = xcalloc(server->check_count, sizeof(*checks));
+    for (size_t i = 0; i < server->check_count; i++) {
+        const struct health_check *check = &server->checks[i];
+        checks[i] = (struct reason_check){check->verdict.state, check->reason.settled, check->aim,
+                                          check->only_connects};
+    }
+    const struct reason_server why = reason_of_checks(checks, server->check_count);
+    return why.reason ? why : server->why;
+}
+
+/* Follow the reason of a server that stays down. A replica that dies is news, and so is its return.
+ */
+static void review_why(struct health_server *server, const struct health_occasion *occasion)
+{
+    struct health_service *service = server->service;
+    const struct reason_server why = find_why(server);
+    const bool had_other_role = server_has_other_role(server);
+    if (!memcmp(&why, &server->why, sizeof(why)))
+        return;
+    uv_mutex_lock(&service->engine->lock);
+    server->why = why;
+    uv_mutex_unlock(&service->engine->lock);
+    server_update_steering(server);
+    if (had_other_role != server_has_other_role(server) &&
+        !(server->flap && server->flap->flapping)) {
+        struct health_occasion news = *occasion;
+        news.health = STEERING_DOWN;
+        news.is_repeat = true;
+        news.planned = !had_other_role || server_is_out(server);
+        queue_server_report(server, &news);
+    } else if (occasion->cause == HEALTH_BY_CHECK) {
+        publish_server_conditions(server);
+        if (server->may_stay && !service->untold)
+            review_quorum_conditions(service);
+    }
+}
+
 /* A new verdict, and all that follows from it. */
 static void set_health(struct health_server *server, enum steering_health health,
                        const struct health_occasion *occasion)
 {
     struct health_service *service = server->service;
     struct health_occasion news = *occasion;
-    if (health == server->health)
+    if (health == server->health) {
+        if (health == STEERING_DOWN)
+            review_why(server, occasion);
         return;
+    }
+    const struct reason_server why =
+        health == STEERING_DOWN ? find_why(server) : (struct reason_server){};
     /* Whoever was told that the server is down is also told that it is up. */
-    news.planned = (server_is_out(server) || server->resumed || service->selects_role) &&
-                   (health == STEERING_DOWN || !server->history || server->history->planned);
+    news.planned = server_is_out(server) || server->resumed
+                       ? health == STEERING_DOWN || !server->history || server->history->planned
+                       : service->selects_role && !why.is_mute &&
+                             (health == STEERING_DOWN || !server->history ||
+                              server->history->planned || server_has_other_role(server));
     server->resumed = false;
     uv_mutex_lock(&service->engine->lock);
+    server->why = why;
     service->weight_up -= server_weight_up(server);
     server->may_stay = service->floor && health == STEERING_DOWN &&
                        (!server->sorry || server->is_backup) && server->newness != NEW_HELD;
@@ -222,6 +276,12 @@ void server_review(struct health_server *server)
     bool down = work_out(server) == STEERING_DOWN;
     const struct health_check *failed = down ? failed_check(server) : NULL;
     struct probe_result result = {.ending = CHECK_FAILED};
+    /* After a restart, only the alarm still knows that a replica is dead. */
+    if (server_has_other_role(server) && !server->why.reason && server_has_alarm(server)) {
+        uv_mutex_lock(&server->service->engine->lock);
+        server->why.is_mute = server->is_down_told = true;
+        uv_mutex_unlock(&server->service->engine->lock);
+    }
     if (failed)
         result.error = probe_status(failed->subscriber.probe)->error;
     review(server, &(struct health_occasion){.cause = HEALTH_BY_CONFIGURATION,
@@ -268,12 +328,30 @@ void server_tick(struct health_timer *timer)
     hold_if_new(server);
 }
 
-bool check_noted(struct probe_subscriber *subscriber, const struct probe_result *result)
+/* Return whether a check has a new reason. @param state The check's state after the run. */
+static bool note_reason(struct health_check *check, const struct probe_result *result,
+                        enum steering_health state)
 {
-    struct health_check *check = check_of(subscriber);
-    bool passed = result->ending == CHECK_PASSED;
-    struct verdict_check verdict = check->verdict;
-    if (!passed && check->log_failures && verdict.state != STEERING_DOWN)
+    const enum reason before = check->reason.settled;
+    struct reason_streak streak = check->reason;
+    if (result->ending == CHECK_PASSED)
+        streak = (struct reason_streak){.settled = state == STEERING_DOWN ? before : REASON_UNTOLD};
+    else
+        reason_note(&streak, result->reason, check->rule.retry,
+                    check->verdict.state == STEERING_DOWN);
+    if (memcmp(&streak, &check->reason, sizeof(streak)) != 0) {
+        uv_mutex_lock(&check->server->service->engine->lock);
+        check->reason = streak;
+        uv_mutex_unlock(&check->server->service->engine->lock);
+    }
+    return streak.settled != before;
+}
+
+/* Follow a run in all that does not depend on the check's retries. */
+static void note_run(struct health_check *check, const struct probe_result *result)
+{
+    const bool passed = result->ending == CHECK_PASSED;
+    if (!passed && check->log_failures && check->verdict.state != STEERING_DOWN)
         notice_failure(check, result);
     if (result->certificate_changed)
         publish_server_conditions(check->server);
@@ -285,12 +363,12 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
         publish_server_conditions(check->server);
     }
     /* With alpha, the first failure changes no verdict, but ends the wait for one. */
-    if (!passed && !check->server->since && probe_status(subscriber->probe)->failures == 1) {
+    if (!passed && !check->server->since && probe_status(check->subscriber.probe)->failures == 1) {
         publish_server_conditions(check->server);
         publish_quorum_conditions(check->server->service);
         hold_if_new(check->server);
     } else if (!passed && check->server->health == STEERING_DOWN && !check->server->history &&
-               probe_status(subscriber->probe)->failures == 1) {
+               probe_status(check->subscriber.probe)->failures == 1) {
         publish_server_conditions(check->server); /* Its alarm lacks the error since the start. */
     }
     if (passed) {
@@ -301,14 +379,25 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
         check->was_paused = false;
         uv_mutex_unlock(&check->server->service->engine->lock);
     }
+}
+
+bool check_noted(struct probe_subscriber *subscriber, const struct probe_result *result)
+{
+    struct health_check *check = check_of(subscriber);
+    bool passed = result->ending == CHECK_PASSED;
+    struct verdict_check verdict = check->verdict;
+    note_run(check, result);
     if (!passed && health_repeats_first_run(check))
         return true;
     bool changed = verdict_note(&verdict, &check->rule, passed);
+    const bool has_new_reason = note_reason(check, result, verdict.state);
+    const bool is_open = verdict_is_changing(&verdict) || check->reason.count;
     bool reweighted =
         passed && (result->weight != check->weight || result->adjust != check->adjust);
     bool proves = passed && !check->server->told.fresh;
-    if (!changed && !reweighted && !proves && verdict.streak == check->verdict.streak)
-        return verdict_is_changing(&verdict);
+    if (!changed && !has_new_reason && !reweighted && !proves &&
+        verdict.streak == check->verdict.streak)
+        return is_open;
     uv_mutex_lock(&check->server->service->engine->lock);
     check->verdict = verdict;
     if (changed)
@@ -318,7 +407,7 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
         check->adjust = result->adjust;
     }
     uv_mutex_unlock(&check->server->service->engine->lock);
-    if (changed)
+    if (changed || has_new_reason)
         review(check->server, &(struct health_occasion){
                                   .cause = HEALTH_BY_CHECK, .check = check, .result = result});
     if (reweighted || proves)
@@ -326,5 +415,5 @@ bool check_noted(struct probe_subscriber *subscriber, const struct probe_result 
     if (reweighted && service_needs_answer(check->server->service) &&
         !check->server->service->untold)
         review_quorum_conditions(check->server->service);
-    return verdict_is_changing(&verdict);
+    return is_open;
 }

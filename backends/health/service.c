@@ -15,6 +15,7 @@
 static void copy_verdict(struct health_check *to, const struct health_check *from)
 {
     to->verdict = from->verdict;
+    to->reason = from->reason;
     to->since = from->since;
     to->weight = from->weight;
     to->adjust = from->adjust;
@@ -79,6 +80,7 @@ static void carry_server(struct health_server *from, struct health_server *to)
     to->health = from->health;
     to->is_down_told = from->is_down_told;
     to->since = from->since;
+    to->why = from->why;
     to->had_role = from->had_role;
     to->may_stay = from->may_stay && to->service->floor;
     to->is_cold = from->is_cold;

@@ -31,6 +31,9 @@ struct health_check {
     uint32_t number;  /**< Unique within the virtual server, and stable across commits. */
     struct verdict_rule rule;
     struct verdict_check verdict;
+    struct reason_streak reason;
+    enum reason_aim aim;
+    bool only_connects; /**< See struct reason_check. */
     /** When the check result last changed, in nanoseconds since 1970 UTC, or 0 if unknown. */
     int64_t since;
     bool alpha;        /**< The check counts as failed until it has passed once. */
@@ -55,8 +58,9 @@ struct health_occasion {
     const struct health_check *check;  /**< The check that caused the change, or NULL. */
     const struct probe_result *result; /**< The result of the check's run, or NULL. */
     enum steering_health health;       /**< The new check result. */
-    bool first;                        /**< This is the server's first check result. */
-    bool planned;                      /**< An operator's order explains the change. */
+    bool is_repeat; /**< The server stays down, but has ceased or begun to answer. */
+    bool first;     /**< This is the server's first check result. */
+    bool planned;   /**< An operator's order explains the change. */
 };
 
 /** A change of a quorum. */
@@ -107,6 +111,7 @@ struct health_server {
     int64_t since;     /**< When `health` last changed, in nanoseconds since 1970 UTC. */
     bool had_role;     /**< It was up when an order took it out. */
     bool may_stay;     /**< See struct steering_verdict. */
+    struct reason_server why; /**< Why it is down. All zero while it is not. */
     /** It is known to be out of service, so its return begins a slow start. */
     bool is_cold;
     /** When its slow start began, in uv_hrtime() time, or 0. */
@@ -297,11 +302,14 @@ static inline bool service_needs_answer(const struct health_service *service)
     return service->lost || service->floor;
 }
 
-/** Return whether a server is down only because it has another role. */
+/**
+ * Return whether a server is down only because it has another role. That is assumed until a run
+ * tells the reason.
+ */
 static inline bool server_has_other_role(const struct health_server *server)
 {
     return server->service->selects_role && server->health == STEERING_DOWN &&
-           (!server->sorry || server->is_backup);
+           (!server->sorry || server->is_backup) && !server->why.is_mute;
 }
 
 /**

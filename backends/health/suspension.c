@@ -77,6 +77,7 @@ static void forget_streaks(struct health_service *service)
             service->servers[i].newness = NEW_NEVER;
             service->servers[i].is_cold = false;
             service->servers[i].checks[c].verdict.streak = 0;
+            service->servers[i].checks[c].reason = (struct reason_streak){};
             service->servers[i].checks[c].was_paused = true;
         }
 }

@@ -58,6 +58,10 @@ static bool is_untried(const struct health_server *server)
 
 static const char *find_error(const struct health_server *server)
 {
+    for (size_t i = 0; server->why.reason > REASON_LOCAL && i < server->check_count; i++)
+        if (server->checks[i].verdict.state == STEERING_DOWN &&
+            server->checks[i].reason.settled == server->why.reason)
+            return probe_status(server->checks[i].subscriber.probe)->error;
     if (server->history)
         return server->history->error;
     for (size_t i = 0; i < server->check_count; i++) {
@@ -87,6 +91,16 @@ static void observe_certificates(const struct health_server *server,
     }
 }
 
+bool server_has_alarm(const struct health_server *server)
+{
+    const struct health_observation observation =
+        name_observation(HEALTH_TOPIC_STATE, server->service, server);
+    char resource[HEALTH_RESOURCE_SIZE];
+    return condition_has_alarm(server->service->engine->backend->agent,
+                               &health_conditions.kinds[health_down_kind(&observation)],
+                               health_resource(&observation, resource), nullptr, nullptr);
+}
+
 void publish_server_conditions(struct health_server *server)
 {
     const struct health_engine *engine = server->service->engine;
@@ -104,11 +118,7 @@ void publish_server_conditions(struct health_server *server)
         real->untried = is_untried(server);
         real->inherited = server->since && !server->history;
         real->error = find_error(server);
-        real->alarmed =
-            real->untried &&
-            condition_has_alarm(engine->backend->agent,
-                                &health_conditions.kinds[health_down_kind(&observation)],
-                                health_resource(&observation, resource), NULL, NULL);
+        real->alarmed = real->untried && server_has_alarm(server);
     }
     struct judgement judgement = {.table = &health_conditions, .topic = observation.topic};
     health_judge(&observation, &judgement);

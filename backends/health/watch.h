@@ -42,4 +42,7 @@ void watch_begin(struct health_engine *engine);
 void health_judge_results(struct backend *backend, const struct snapshot *running,
                           struct judgement *judgement);
 
+/** Return whether a server's alarm of being down is active, perhaps from before a restart. */
+bool server_has_alarm(const struct health_server *server);
+
 #endif

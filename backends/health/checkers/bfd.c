@@ -103,6 +103,7 @@ static void schedule(struct neighbor *neighbor)
 
 static void end_failed(struct check_job *job, const struct bfd_session *session)
 {
+    job->reason = session->diagnostic == BFD_NEIGHBOR_DOWN ? REASON_WRONG_ANSWER : REASON_HOST_GONE;
     if (session->diagnostic == BFD_TIME_EXPIRED)
         check_fail(job, "the neighbor was not heard for the detection time");
     else if (session->diagnostic == BFD_NEIGHBOR_DOWN)
@@ -337,6 +338,7 @@ static void bfd_cancel(struct check_job *job)
 {
     struct neighbor *neighbor = job->parameters;
     neighbor->waiting = neighbor->fresh = false;
+    job->reason = REASON_HOST_GONE;
 }
 
 static void closed(uv_handle_t *handle)

@@ -75,6 +75,7 @@ static void take_echo(struct pinger *pinger, const unsigned char *echo, size_t s
     if (!run || nonce != run->nonce || !check_address_same(&job->target->address, from))
         return;
     pinger->waiting[run->sequence] = NULL;
+    job->reason = REASON_WRONG_ANSWER;
     if (size == HEADER + *(const size_t *)job->parameters)
         check_pass(job);
     else
@@ -241,6 +242,7 @@ static void ping_start(struct check_job *job)
 static void ping_cancel(struct check_job *job)
 {
     const struct ping_run *run = job->state;
+    job->reason = REASON_HOST_GONE;
     if (run->waits)
         pinger_of(job)->waiting[run->sequence] = NULL;
 }

@@ -56,6 +56,7 @@ static void judge(struct check_job *job, enum radius_answer answer)
     switch (answer) {
     case RADIUS_FORGED:
         job->phase = "only answers came that were not made with the secret";
+        job->reason = REASON_WRONG_ANSWER;
         break;
     case RADIUS_ACCEPTED:
         close_run(job);

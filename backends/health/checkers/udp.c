@@ -120,6 +120,7 @@ static bool is_known(struct udp *udp, struct check_job *job)
         return false;
     set_timer(udp, wait);
     udp->running = false;
+    job->reason = REASON_REFUSED;
     if (wait > SOON)
         check_fail(job, "the port was unreachable, and is asked again when it is its turn");
     else

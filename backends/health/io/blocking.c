@@ -26,6 +26,7 @@
 struct report {
     bool ended, returned;
     enum check_ending ending;
+    enum reason reason;
     bool unheard, refused, crowded;
     struct check_certificate certificate;
     char error[CHECK_ERROR_SIZE];
@@ -118,6 +119,7 @@ static void on_ended(struct check_job *job, const struct check_result *result)
 {
     struct report report = {.ended = true,
                             .ending = result->ending,
+                            .reason = job->reason,
                             .unheard = job->unheard,
                             .refused = job->refused,
                             .crowded = current->crowded,
@@ -234,6 +236,7 @@ static void follow_report(struct blocking *blocking, const struct report *report
         blocking_start(job);
     } else if (!blocking->deferred && job && report->ended) {
         drop_job(blocking);
+        job->reason = report->reason;
         job->unheard = report->unheard;
         job->refused = report->refused;
         job->certificate = report->certificate;

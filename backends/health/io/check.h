@@ -26,6 +26,7 @@
 #include <stdint.h>
 #include <uv.h>
 
+#include "backends/health/model/reason.h"
 #include "base/ip_address.h"
 #include "base/library.h"
 #include "base/outcome.h"
@@ -167,6 +168,11 @@ struct check_job {
     bool unheard;  /**< Nothing has been received from the server yet. */
     bool refused;  /**< Nothing listens on the port. */
     bool extended; /**< check_extension() has given the run more time. Initially false. */
+    /**
+     * Why the run fails. check_end_network() and check_time_out() set it. If it stays
+     * REASON_UNTOLD, the answer was wrong, or the check is `portless`.
+     */
+    enum reason reason;
     struct check_certificate certificate; /**< The most urgent one of this run's handshakes. */
     char *secrets; /**< The lines that parse() took from files (credentials.h), or NULL. Owned. */
     /*

@@ -59,6 +59,7 @@ enum child_flag {
     CHILD_REFUSED = 2, /**< The value of check_job.refused. */
     CHILD_CROWDED = 4, /**< check_crowded() was called. */
     CHILD_HAS_ERROR = 8,
+    CHILD_REASON = 16, /**< The flags also hold check_job.reason, multiplied by this. */
 };
 
 #endif

@@ -12,6 +12,7 @@ void datagram_end(struct check_job *job, const char *what, int error)
         silences_refused(job->silences, &job->target->address);
     job->checker->cancel(job);
     job->refused = error == ECONNREFUSED;
+    job->reason = REASON_REFUSED; /* check_end_network() sets any other reason. */
     if (error == ECONNREFUSED)
         check_fail(job, "the port is unreachable");
     else

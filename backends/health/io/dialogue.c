@@ -38,8 +38,10 @@ static const char *with_answer(const char *message, const struct dialogue_run *r
 void dialogue_cancel(struct check_job *job)
 {
     struct dialogue_run *run = job->state;
-    if (run->size)
+    if (run->size) {
         job->phase = with_answer("waiting for the answer to match", run);
+        job->reason = REASON_WRONG_ANSWER;
+    }
     stream_close(&run->stream, job);
     free(run->answer);
     run->answer = NULL;

@@ -94,12 +94,14 @@ uint64_t check_extension(struct check_job *job, uint64_t started)
 
 void check_time_out(struct check_job *job)
 {
-    job->checker->cancel(job); /* cancel() may still update job->phase */
+    job->checker->cancel(job); /* cancel() may still update job->phase and job->reason */
     if (job->silence != CHECK_FAILED) {
         check_end(job, job->silence, CHECK_WEIGHT_NONE, NULL);
         return;
     }
     if (starts_with(job->phase, "connecting"))
         job->unheard = true;
+    if (!job->reason && !job->checker->portless)
+        job->reason = job->unheard ? REASON_UNREACHED : REASON_NO_ANSWER;
     check_fail(job, "timed out after %g s while %s", job->timeout / 1000.0, job->phase);
 }

@@ -69,8 +69,30 @@ static const char *reason_of(int error)
     }
 }
 
+static enum reason classify(const char *what, int error)
+{
+    switch (error) {
+    case ECONNREFUSED:
+        return REASON_REFUSED;
+    case EHOSTUNREACH:
+    case EHOSTDOWN:
+    case ENETUNREACH:
+    case ENETDOWN:
+    case EINVAL:
+        return REASON_HOST_GONE;
+    case ECONNRESET:
+    case EPIPE:
+        return REASON_WRONG_ANSWER;
+    case ETIMEDOUT:
+        return strcmp(what, "connect") ? REASON_NO_ANSWER : REASON_UNREACHED;
+    default:
+        return REASON_UNREACHED;
+    }
+}
+
 void check_end_network(struct check_job *job, const char *what, int error)
 {
+    job->reason = classify(what, error);
     job->refused = error == ECONNREFUSED;
     job->unheard = error == EHOSTUNREACH || error == ENETUNREACH || error == ETIMEDOUT ||
                    error == EPERM || error == ENOBUFS || error == EINVAL;

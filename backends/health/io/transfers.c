@@ -108,6 +108,8 @@ void transfer_end_check(struct check_job *job, const struct transfer *transfer, 
     long error = 0;
     if (result == CURLE_COULDNT_CONNECT)
         libcurl.curl_easy_getinfo(transfer->easy, CURLINFO_OS_ERRNO, &error);
+    if (result == CURLE_OPERATION_TIMEDOUT) /* by low-speed-limit */
+        job->reason = REASON_NO_ANSWER;
     if (transfer->socket_error)
         check_end_errno(job, "socket", transfer->socket_error);
     else if (error)

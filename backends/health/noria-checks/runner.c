@@ -97,7 +97,8 @@ static void on_ended(struct check_job *job, const struct check_result *result)
     struct runner *runner = check->runner;
     char text[192];
     int flags = (job->unheard ? CHILD_UNHEARD : 0) | (job->refused ? CHILD_REFUSED : 0) |
-                (check->crowded ? CHILD_CROWDED : 0) | (result->error ? CHILD_HAS_ERROR : 0);
+                (check->crowded ? CHILD_CROWDED : 0) | (result->error ? CHILD_HAS_ERROR : 0) |
+                job->reason * CHILD_REASON;
     const char *error = result->error ? result->error : "";
     check->running = false;
     health_timer_unset(runner->timers, &check->timer);
@@ -256,6 +257,7 @@ static void run(struct runner *runner, const char *text)
     check->started = uv_hrtime();
     job->phase = "connecting";
     job->silence = CHECK_FAILED;
+    job->reason = REASON_UNTOLD;
     job->unheard = job->refused = job->extended = false;
     job->certificate = (struct check_certificate){0};
     memset(check->state, 0, job->checker->state);
