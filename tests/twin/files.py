@@ -108,7 +108,7 @@ def virtual_server(kind, port, weights):
         SECURE: (weights, 1, quick),
         # Weight 0 moves no sender, so the operator deletes a drained real server.
         DATAGRAMS: ({name: weight for name, weight in weights.items() if weight}, 1, echo),
-        WEB: (weights, 1, quick) if kind.has_proxy else (weights, 10, page),
+        WEB: (weights, 1, quick) if kind.has_proxy else (weights, 2, page),
         SHOP: (weights, 2, page),
         MINOR: ({"c": 1}, 10, "TCP_CHECK {\n    }"),
         JOB: ({"c": 1}, 2, f"MISC_CHECK {{\n      misc_path {GREEDY_CHECK}\n    }}")}[port]
