@@ -35,12 +35,30 @@ static void review_sorry(struct preview *preview, const struct lyd_node *server,
             health ? "check" : "'health'");
 }
 
+static void review_floor(struct preview *preview, const struct lyd_node *server)
+{
+    const struct lyd_node *health = child_node(server, "health");
+    const size_t floor = leaf_number(health, "min-servers");
+    size_t count = 0;
+    if (!floor || leaf_is(health, "enabled", "false"))
+        return;
+    CHILDREN(server, "real-server", real)
+        count += !leaf_is(real, "enabled", "false") && !leaf_is(real, "weight", "0");
+    if (count && floor >= count)
+        preview_add(
+            preview, EFFECT_NONE, false, preview_setting(health, "min-servers"),
+            "Virtual server %s: min-servers %zu covers all real servers, so a server "
+            "that answers wrongly keeps its clients. Lower min-servers, or add a real server.",
+            leaf_value(server, "name"), floor);
+}
+
 /* A server whose container "health" is disabled gets no note: an operator has chosen that. */
 static void review(struct preview *preview, const struct snapshot *snapshot,
                    const struct lyd_node *server)
 {
     const char *name = leaf_value(server, "name");
     review_tls(preview, child_node(server, "health"));
+    review_floor(preview, server);
     CHILDREN(server, "real-server", real)
         review_tls(preview, child_node(real, "health"));
     CHILDREN(server, "sorry-server", sorry) {

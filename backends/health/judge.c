@@ -198,8 +198,10 @@ static void judge_floor(const struct health_observation *observation, struct jud
         "min-servers keeps %u failed server%s in service. %s", quorum->kept,
         quorum->kept == 1 ? "" : "s",
         quorum->answer == SERVES_BY_FLOOR ? "No other one serves." : "Others pass their checks.");
-    if (quorum->answer == SERVES_BY_FLOOR)
+    if (quorum->answer == SERVES_BY_FLOOR) {
+        kept->severity = ALARM_CRITICAL;
         kept->readiness = READINESS_NOT;
+    }
 }
 
 static void judge_engine(const struct health_observation *observation, struct judgement *judgement)

@@ -48,7 +48,7 @@ struct health_real_observation {
     bool inherited; /**< `health` has not changed since the agent started. */
     bool out;       /**< An operator has taken the server out of service. */
     bool resumed;   /**< That order has ended, and no check has failed since. */
-    bool has_other_role; /**< It is down, and only some servers are meant to pass. */
+    bool has_other_role; /**< It is down, and not meant to pass. See selects-role. */
     bool held; /**< It is new, and gets no clients before it passes. So its retries are no wait. */
     const char *error; /**< The error of the check that took the server down, or NULL. */
     const char

@@ -20,7 +20,9 @@ static void put_server(FILE *stream, const struct lyd_node *event, const char *a
             starts_with(event->schema->name, "sorry") ? "sorry" : "real", v6 ? "[" : "",
             leaf_value_or(event, "address", ""), v6 ? "]" : "", leaf_value_or(event, "port", ""));
     put_virtual_server(stream, event, about);
-    fprintf(stream, " is %s", leaf_value_or(event, "state", ""));
+    fprintf(stream, " is %s",
+            leaf_is(event, "cause", "other-role") ? "back, in another role"
+                                                  : leaf_value_or(event, "state", ""));
     if (check)
         fprintf(stream, " (check %s%s%s)", check, error ? ": " : "", error ? error : "");
 }

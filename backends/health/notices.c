@@ -65,11 +65,13 @@ void emit_server_event(struct health_server *server, const struct health_occasio
     const struct probe_result *result = occasion->result;
     const char *error = result ? result->error : NULL;
     const char *state = health_state_name(occasion->health);
-    log_line(occasion->health == STEERING_DOWN ? LOG_LEVEL_WARNING
-             : occasion->first                 ? LOG_LEVEL_INFO
-                                               : LOG_LEVEL_NOTICE,
+    const bool is_end = occasion->health == STEERING_UP || occasion->cause == HEALTH_BY_ROLE;
+    log_line(occasion->health == STEERING_DOWN && !is_end ? LOG_LEVEL_WARNING
+             : occasion->first                            ? LOG_LEVEL_INFO
+                                                          : LOG_LEVEL_NOTICE,
              AREA_HEALTH, "%s server %s port %" PRIu16 " of %s is %s%s%s%s%s", server_kind(server),
-             server->address, server->port, service->name, state, check ? ": check " : "",
+             server->address, server->port, service->name,
+             occasion->cause == HEALTH_BY_ROLE ? "in another role" : state, check ? ": check " : "",
              check ? check->name : "", error ? ": " : "", error ? error : "");
     publish_server_conditions(server);
     if (service_needs_answer(service) && !service->untold) /* The last of many reports does it. */
@@ -91,8 +93,7 @@ void emit_server_event(struct health_server *server, const struct health_occasio
     if (is_muted(server))
         notice_add_flag(notice, "mail", false);
     event_emit_planned(service->engine->backend->agent, notice,
-                       is_quiet(service, occasion->health == STEERING_UP, occasion->planned,
-                                &server->is_down_told));
+                       is_quiet(service, is_end, occasion->planned, &server->is_down_told));
 }
 
 void emit_quorum_event(struct health_service *service, const struct health_quorum *quorum)

@@ -175,6 +175,7 @@ static void review_why(struct health_server *server, const struct health_occasio
         struct health_occasion news = *occasion;
         news.health = STEERING_DOWN;
         news.is_repeat = true;
+        news.cause = had_other_role ? news.cause : HEALTH_BY_ROLE;
         news.planned = !had_other_role || server_is_out(server);
         queue_server_report(server, &news);
     } else if (occasion->cause == HEALTH_BY_CHECK) {
@@ -198,11 +199,9 @@ static void set_health(struct health_server *server, enum steering_health health
     const struct reason_server why =
         health == STEERING_DOWN ? find_why(server) : (struct reason_server){};
     /* Whoever was told that the server is down is also told that it is up. */
-    news.planned = server_is_out(server) || server->resumed
-                       ? health == STEERING_DOWN || !server->history || server->history->planned
-                       : service->selects_role && !why.is_mute &&
-                             (health == STEERING_DOWN || !server->history ||
-                              server->history->planned || server_has_other_role(server));
+    news.planned = ((server_is_out(server) || server->resumed) &&
+                    (health == STEERING_DOWN || !server->history || server->history->planned)) ||
+                   (service->selects_role && !why.is_mute);
     server->resumed = false;
     uv_mutex_lock(&service->engine->lock);
     server->why = why;

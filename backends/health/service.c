@@ -71,6 +71,15 @@ static bool has_same_name(const struct health_service *one, const struct health_
     return one && other && !strcmp(one->name, other->name);
 }
 
+/* Whether a new floor may take a failed real server back, because no other one serves. */
+static bool may_return(const struct health_server *server)
+{
+    const struct health_service *service = server->service;
+    return !service->floor && service->lost && service->answer <= SERVES_SORRY_PAGE &&
+           !service->weight_up && !server->sorry && server->health == STEERING_DOWN &&
+           server->since;
+}
+
 static void carry_server(struct health_server *from, struct health_server *to)
 {
     to->order = from->order;
@@ -82,7 +91,7 @@ static void carry_server(struct health_server *from, struct health_server *to)
     to->since = from->since;
     to->why = from->why;
     to->had_role = from->had_role;
-    to->may_stay = from->may_stay && to->service->floor;
+    to->may_stay = to->service->floor && (from->may_stay || may_return(from));
     to->is_cold = from->is_cold;
     to->up_at = from->up_at;
     to->told = from->told;

@@ -49,7 +49,8 @@ enum health_cause {
     HEALTH_BY_CHECK,         /**< A run of a check has changed the result. */
     HEALTH_BY_CONFIGURATION, /**< The configuration has changed. */
     HEALTH_BY_DAMPING,       /**< The real server was flapping, and is steady again. */
-    HEALTH_BY_STOP,          /**< The agent is stopping. Only hook commands get this cause. */
+    HEALTH_BY_ROLE, /**< The server stays down, but answers again. Only events get this cause. */
+    HEALTH_BY_STOP, /**< The agent is stopping. Only hook commands get this cause. */
 };
 
 /** A change of a check result, and its cause. */
@@ -296,7 +297,7 @@ void server_update_steering(struct health_server *server);
 /** Return the fraction of a window in which the quorum was met. Needs the lock. In quorum.c. */
 double service_availability(const struct health_service *service, enum availability_window window);
 
-/** Return whether the sum of the weights does not tell what the clients get. */
+/** Return whether the conditions need more than the sum of the weights. */
 static inline bool service_needs_answer(const struct health_service *service)
 {
     return service->lost || service->floor;
@@ -384,6 +385,9 @@ void hook_quorum(const struct health_service *service, const struct health_quoru
  */
 const char *health_state_name(enum steering_health health);
 const char *health_cause_name(enum health_cause cause);
+
+/** Return the YANG name of a reason, which is static, or NULL if it has none. In names.c. */
+const char *health_reason_name(enum reason reason);
 
 /** Log a failed run, whether or not it changes the check result. */
 void notice_failure(const struct health_check *check, const struct probe_result *result);

@@ -5,6 +5,7 @@
 
 #include "agent/core/state.h"
 #include "agent/datastore/lookup.h"
+#include "agent/steering/farm.h"
 #include "backends/health/service.h"
 #include "backends/health/volume_checks.h"
 #include "base/clock.h"
@@ -42,6 +43,7 @@ static void add_check(struct lyd_node *status, const struct health_check *check)
     if (check->number)
         state_add_number(node, "number", check->number);
     state_add(node, "state", health_state_name(check->verdict.state));
+    state_add(node, "reason", health_reason_name(check->reason.settled));
     if (check->by_way)
         state_add(node, "via", "virtual-address");
     state_add_time(node, "last-run", probe->last_run);
@@ -74,16 +76,21 @@ static struct lyd_node *status_of(struct lyd_node *node)
 
 bool health_find_unconfirmed(const struct health_server *server, uint64_t *milliseconds)
 {
-    const bool is_up = server->health == STEERING_UP;
-    uint64_t age = is_up ? 0 : UINT32_MAX;
-    if (!server->check_count || server->service->suspended || (is_up && !server_is_out(server)) ||
-        (server_has_other_role(server) && !server->had_role))
+    const bool has_other_role = server->why.reason && server_has_other_role(server);
+    const bool answers = has_other_role && server->why.reason == REASON_WRONG_ANSWER;
+    const bool is_well = answers || server->health == STEERING_UP;
+    uint64_t age = is_well ? 0 : UINT32_MAX;
+    if (!server->check_count || server->service->suspended || (is_well && !server_is_out(server)) ||
+        (has_other_role && !answers && !server->had_role))
         return false;
     const uint64_t now = uv_hrtime();
     for (size_t i = 0; i < server->check_count; i++) {
-        const uint64_t passed_at = probe_status(server->checks[i].subscriber.probe)->passed_at;
-        if (server->checks[i].verdict.state != STEERING_DOWN)
-            age = MAX(age, passed_at ? (now - passed_at) / HEALTH_MS : UINT32_MAX);
+        const struct health_check *check = &server->checks[i];
+        const struct probe_status *probe = probe_status(check->subscriber.probe);
+        const bool is_down = check->verdict.state == STEERING_DOWN;
+        const uint64_t seen_at = is_down ? probe->answered_at : probe->passed_at;
+        if (!is_down || (answers && check->reason.settled == REASON_WRONG_ANSWER))
+            age = MAX(age, seen_at ? (now - seen_at) / HEALTH_MS : UINT32_MAX);
     }
     *milliseconds = MIN(age, UINT32_MAX);
     return true;
@@ -94,6 +101,9 @@ static void add_server(struct lyd_node *real, const struct health_server *server
     struct lyd_node *status = status_of(real);
     state_add(status, "state", health_state_name(server->health));
     state_add_time(status, "since", server->since);
+    state_add(status, "reason", health_reason_name(server->why.reason));
+    if (server->why.port_is_dead)
+        state_add_flag(status, "port-is-dead", true);
     if (server->flap)
         state_add_flag(status, "flapping", server->flap->flapping);
     state_add(status, "exception",
@@ -121,6 +131,19 @@ static void add_servers(struct lyd_node *virtual, const char *list,
     }
 }
 
+/* The reader asks, so that the first results of many new servers stay cheap. */
+static bool is_backup_in_place_of_new(const struct health_service *service)
+{
+    CLEANUP(farm_clear) struct farm farm = {};
+    bool has_new = false;
+    for (size_t i = 0; i < service->server_count; i++)
+        has_new |= service->servers[i].newness == NEW_HELD;
+    if (!has_new || service->total_count == service->server_count)
+        return false;
+    farm_read(service->engine->backend->agent, service->entry->node, service->name, &farm);
+    return who_serves(&farm).answer == SERVES_FROM_BACKUP;
+}
+
 static void add_service(struct lyd_node *virtual, const struct health_service *service)
 {
     static const char *const answers[] = {[SERVES_NOBODY] = "nobody",
@@ -133,6 +156,8 @@ static void add_service(struct lyd_node *virtual, const struct health_service *s
     state_add_time(status, "since", service->lost_since);
     if (service_needs_answer(service))
         state_add(status, "served-by", answers[service->answer]);
+    else if (is_backup_in_place_of_new(service))
+        state_add(status, "served-by", answers[SERVES_FROM_BACKUP]);
     if (service->ha_suspend)
         state_add_flag(status, "suspended", service->suspended);
     state_add_number(status, "servers-up", service->server_count - service->down);

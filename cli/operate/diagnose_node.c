@@ -42,7 +42,10 @@ void diagnosis_check_answers(struct diagnosis *diagnosis)
     size_t count = 0, most = data_count(diagnosis->whole, "real-server");
     AUTO_FREE struct node_peer *peers = xcalloc(most + 1, sizeof(*peers));
     DATA_FOR(diagnosis->whole, "real-server", real) {
-        if (data_is(real, "enabled", "false"))
+        /* A standby whose check only connects need not listen. */
+        if (data_is(real, "enabled", "false") ||
+            (data_is(real, "health/status/exception", "other-role") &&
+             data_is(real, "health/status/port-is-dead", "true")))
             continue;
         /* If the real server's port is 0, clients reach it on the virtual server's port. */
         const struct lyd_node *ported = data_number(real, "port") ? real : diagnosis->server;

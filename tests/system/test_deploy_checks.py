@@ -5,10 +5,10 @@ import concurrent.futures
 import pytest
 
 from deploy import expect, read, run, sorry, tags
-from health import QUICK, Listener, check, checked
+from health import QUICK, Listener, check, checked, health
 from kit.daemons import fixture_null_daemon  # noqa: F401 (a fixture)
 from kit.steering import action_on
-from netconf import RpcError, stays, wait_for
+from netconf import RpcError, real, stays, wait_for
 from shared_daemon import fixture_lender, fixture_sharing, own_daemon  # noqa: F401 (fixtures)
 from verdict import Verdict, wait_until_well
 
@@ -27,8 +27,10 @@ def name(listener):
 
 
 def serve(session, listeners, settings="", timers=QUICK):
-    session.set(checked(timers + check("port") + settings,
-                        *(each.real(tags("all")) for each in listeners)))
+    """With a floor, the clients go to another port, of which a failed check says nothing."""
+    session.set(checked(timers + check("port") + settings, *(
+        real(each.address, 80, health(f"<connect-port>{each.port}</connect-port>"))
+        if settings == FLOOR else each.real(tags("all")) for each in listeners)))
     expect(session, STATE, dict.fromkeys(map(name, listeners), "up"))
 
 
@@ -54,9 +56,9 @@ def test_the_floor_keeps_the_last_servers_that_fail(daemon, session):
     stop(session, second, third)
     expect_kept(session, second, third)
     verdict = Verdict(session)
-    assert verdict.status == "warning" and not verdict.find("quorum-lost")
+    assert verdict.status == "critical" and not verdict.find("quorum-lost")
     assert "min-servers keeps 2 failed servers" in verdict.find(KEPT).text
-    assert run(daemon, "servers web", 1).count("kept, down") == 2
+    assert run(daemon, "servers web", 2).count("kept, down") == 2
     daemon.stop()
     with daemon.start().session() as again:
         expect_kept(again, second, third)
@@ -78,7 +80,7 @@ def test_the_floor_brings_no_dead_server_back(daemon, session):
     serve(session, listeners, FLOOR)
     stop(session, dead)
     expect_kept(session)
-    run(daemon, f"delete virtual-server web real-server {retired.address}:{retired.port}")
+    run(daemon, f"delete virtual-server web real-server {retired.address}:80")
     run(daemon, f"set virtual-server web real-server {typo.address}:{typo.port}")
     run(daemon, "commit")
     expect(session, STATE, {name(dead): "down", name(last): "up", name(typo): "down"})

@@ -163,7 +163,7 @@ def test_a_rotated_password_costs_no_client_above_a_floor(site):
     expect(site.session, WEIGHT, {f"web {COLD}": "0", f"web {WARM}": "1", f"web {THIRD}": "1"})
     assert site.count_answers(6) == {WARM: 3, THIRD: 3}
     assert {each.ask() for each in held} == set(HOSTS)
-    assert Verdict(site.session).status == "warning"
+    assert Verdict(site.session).status == "critical"
     diagnosis = noria(site.daemon, "diagnose", "web", prefix=["ip", "netns", "exec", DIRECTOR],
                       COLUMNS="400").out
     assert "is down by its health checks" in diagnosis and "by min-servers" in diagnosis

@@ -9,6 +9,7 @@ import subprocess
 
 import pytest
 
+from deploy import expect
 from health import check, health, status
 from kit.daemons import fixture_ipvs_daemon  # noqa: F401 (a fixture)
 from netconf import real, server, servers, wait_for
@@ -108,6 +109,9 @@ def test_who_cannot_be_reached_is_down(far, session, fault, version):
                  f"all to be down, and not {checks(session)}")
         said = checks(session)
         assert all(text for _, text in said.values()), said
+        if fault not in FILTERS:
+            expect(session, "health/status/reason",
+                   {f"{kind} {SERVERS[version]}": "unreached" for kind in KINDS})
         assert all(words in said[kind][1] for kind in DATAGRAMS), said
     finally:
         shell(goes)

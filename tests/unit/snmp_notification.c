@@ -33,7 +33,9 @@ static void what_the_tables_name_is_there(void **state)
     const struct backend_ops *ops;
     for (size_t i = 0; (ops = backend_known(i)); i++)
         for (const struct snmp_notification *at = ops->notifications; at && at->module; at++) {
-            assert_true(at->id < sizeof(used) && !used[at->id]);
+            /* Neighbours may give one notification to two kinds of events. */
+            const bool is_twin = at != ops->notifications && at[-1].id == at->id;
+            assert_true(at->id < sizeof(used) && (is_twin || !used[at->id]));
             used[at->id] = true;
             check_notification(at);
         }

@@ -3,6 +3,12 @@
  */
 #include "backends/health/mib/tables.h"
 
+static bool give_none(const struct lyd_node *row, struct snmp_value *value)
+{
+    value->number = 1;
+    return true;
+}
+
 static const struct snmp_column columns[] = {
     {1, READ_ONLY, KIND_INDEX_FIRST, NULL, NULL, NULL},
     {2, READ_ONLY, KIND_INDEX_SECOND, NULL, NULL, NULL},
@@ -22,6 +28,7 @@ static const struct snmp_column columns[] = {
     {16, READ_ONLY, KIND_COUNTER64, "failures", NULL, NULL},
     {17, READ_ONLY, KIND_TIME_STAMP, "discontinuity-time", NULL, NULL},
     {18, READ_ONLY, KIND_ENDPOINT, "../../../address", NULL, NULL},
+    {19, READ_ONLY, KIND_ENUM_OR_NONE, "reason", NULL, give_none},
 };
 
 const struct snmp_table health_check_table = {

@@ -153,6 +153,7 @@ netsnmp_variable_list *keepalived_trap(struct agent *agent, const struct lyd_nod
     const char *name = leaf_value(event, "virtual-server");
 
     if (strcmp(event->schema->module->name, "noria-health") != 0 || !name ||
+        leaf_is(event, "cause", "other-role") ||
         (!real && strcmp(event->schema->name, "quorum-change") != 0))
         return NULL;
     AUTO_SNAPSHOT struct snapshot *running = agent_running(agent);

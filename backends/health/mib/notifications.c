@@ -22,6 +22,7 @@
 
 const struct snmp_notification health_notifications[] = {
     {5, "noria-health", "real-server-state-change", "state", "up", {SERVER, SERVER_NAME}},
+    {5, "noria-health", "real-server-state-change", "cause", "other-role", {SERVER, SERVER_NAME}},
     {6,
      "noria-health",
      "real-server-state-change",
@@ -31,6 +32,7 @@ const struct snmp_notification health_notifications[] = {
     {7, "noria-health", "quorum-change", "state", "met", {QUORUM}},
     {8, "noria-health", "quorum-change", "state", "lost", {QUORUM}},
     {16, "noria-health", "sorry-server-state-change", "state", "up", {SERVER, SERVER_NAME}},
+    {16, "noria-health", "sorry-server-state-change", "cause", "other-role", {SERVER, SERVER_NAME}},
     {17,
      "noria-health",
      "sorry-server-state-change",

@@ -86,7 +86,7 @@ options:
     description:
       - Before C(resume), wait until the servers have passed their health checks anew. A server
         that another order keeps out is not waited for.
-      - With C(selects-role), a server in another role need not pass while the quorum is met.
+      - With C(selects-role), a server in another role need not pass, but has to answer.
     type: bool
     default: false
   weight:
