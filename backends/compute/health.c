@@ -182,7 +182,7 @@ static bool look_at_servers(struct compute *compute, const char *name, const cha
     bool down = false;
     CHILDREN(lookup_node(agent->schema, agent->running, SERVERS, name), "real-server", child) {
         const char *own = leaf_value(child, "address");
-        if (address && strcmp(own, address) != 0)
+        if ((address && strcmp(own, address) != 0) || steering_is_removed(child))
             continue;
         const struct steering_key key = steering_key_of(child, name);
         struct steering_server server;

@@ -42,7 +42,9 @@ void former_checks_keep(const struct health_service *from, struct health_service
     for (const struct health_server *old = from->servers; old < from->servers + from->server_count;
          old++) {
         const struct health_server *server = service_find_server(to, server_key(old));
-        for (size_t i = 0; server && old->health == STEERING_UP && i < old->check_count; i++)
+        if (!server || server->is_removed)
+            continue;
+        for (size_t i = 0; old->health == STEERING_UP && i < old->check_count; i++)
             ARRAY_APPEND(former->list, former->count, former->room,
                          {{.probe = probe_share(old->checks[i].subscriber.probe),
                            .noted = note_result,

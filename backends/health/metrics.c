@@ -37,7 +37,7 @@ static enum outcome read_services(struct backend *backend, const struct snapshot
 static void add_virtual(struct metric_table *table, const struct health_service *service)
 {
     double *row = metric_table_add(table, (const char *[]){service->name});
-    row[0] = metric_whole(service->server_count - service->down);
+    row[0] = metric_whole(service->up);
     row[1] = metric_whole(service->down);
     row[2] = metric_whole(!service->lost);
     for (int i = 0; i < AVAILABILITY_WINDOWS; i++)

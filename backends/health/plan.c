@@ -299,6 +299,7 @@ static enum outcome fill_server(struct health_server *server, const struct lyd_n
                                         : !leaf_is(own, "inherit-checks", "false");
     const struct lyd_node *inherited = inherits ? defaults->health : NULL;
     server->node = real;
+    server->is_removed = steering_is_removed(real);
     server->address = leaf_value(real, "address");
     server->port = (uint16_t)leaf_number(real, "port");
     server->weight = leaf_number_or(real, "weight", 1);

@@ -45,9 +45,10 @@ uint32_t server_weight_up(const struct health_server *server)
 void service_count_servers(struct health_service *service)
 {
     service->weight_up = 0;
-    service->down = 0;
+    service->up = service->down = 0;
     for (size_t i = 0; i < service->server_count; i++) {
-        service->down += service->servers[i].health == STEERING_DOWN;
+        if (!service->servers[i].is_removed)
+            ++*(service->servers[i].health == STEERING_DOWN ? &service->down : &service->up);
         service->weight_up += server_weight_up(&service->servers[i]);
     }
 }

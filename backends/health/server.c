@@ -210,10 +210,10 @@ static void set_health(struct health_server *server, enum steering_health health
                        (!server->sorry || server->is_backup) && server->newness != NEW_HELD;
     server->is_cold |= health == STEERING_DOWN;
     server->newness = NEW_NEVER;
-    if (!server->sorry && server->health == STEERING_DOWN)
-        service->down--;
-    else if (!server->sorry && health == STEERING_DOWN)
-        service->down++;
+    if (!server->sorry && !server->is_removed) {
+        --*(server->health == STEERING_DOWN ? &service->down : &service->up);
+        ++*(health == STEERING_DOWN ? &service->down : &service->up);
+    }
     server->health = health;
     server->since = clock_now();
     service->weight_up += server_weight_up(server);

@@ -91,8 +91,9 @@ struct health_server {
     uint16_t port;
     bool sorry;     /**< A sorry server counts for no quorum, and has no hooks and no slow start. */
     bool is_backup; /**< See steering_is_backup(). */
-    bool inhibit;   /**< The server stays in the IPVS table while it is down. */
-    bool by_way;    /**< One of its checks is addressed to the virtual IP address. */
+    bool is_removed; /**< See steering_is_removed(). It counts neither as up nor as down. */
+    bool inhibit;    /**< The server stays in the IPVS table while it is down. */
+    bool by_way;     /**< One of its checks is addressed to the virtual IP address. */
     /** What keeps clients from a real server that a commit has added, until it has a result. */
     enum { NEW_NEVER, NEW_IF_SLOW, NEW_HELD } newness;
     /** The server's own hook commands, or NULL to use those of the service. Owned. */
@@ -166,11 +167,11 @@ struct health_service {
     size_t total_count;            /**< The number of real servers and checked sorry servers. */
     struct health_server *servers; /**< Ordered by server_compare(). Owned. */
     uint64_t weight_up;            /**< The total weight of the real servers that serve. */
-    unsigned down;                 /**< The number of real servers that are down. */
-    bool lost;                     /**< The quorum is lost. */
-    bool was_lost;                 /**< It was lost before the last commit, too. */
-    enum farm_answer answer;       /**< What the clients get. See service_needs_answer(). */
-    unsigned kept;                 /**< The number of failed servers that the floor keeps. */
+    unsigned up, down; /**< The number of real servers that are not down, and of those that are. */
+    bool lost;         /**< The quorum is lost. */
+    bool was_lost;     /**< It was lost before the last commit, too. */
+    enum farm_answer answer; /**< What the clients get. See service_needs_answer(). */
+    unsigned kept;           /**< The number of failed servers that the floor keeps. */
     bool is_loss_told; /**< A trap has told that the quorum is lost, and none that it is met. */
     bool tried;        /**< No real server awaits its first check. Set by watch.c. */
     /** When `lost` last changed, in nanoseconds since 1970 UTC, or 0 if it was never lost. */
@@ -328,7 +329,7 @@ void service_note_quorum(struct health_service *service);
  */
 uint32_t server_weight_up(const struct health_server *server);
 
-/** Recompute a service's `down` and `weight_up`. Needs the lock. In quorum.c. */
+/** Recompute a service's `up`, `down` and `weight_up`. Needs the lock. In quorum.c. */
 void service_count_servers(struct health_service *service);
 
 /**

@@ -160,11 +160,12 @@ static void add_service(struct lyd_node *virtual, const struct health_service *s
         state_add(status, "served-by", answers[SERVES_FROM_BACKUP]);
     if (service->ha_suspend)
         state_add_flag(status, "suspended", service->suspended);
-    state_add_number(status, "servers-up", service->server_count - service->down);
+    state_add_number(status, "servers-up", service->up);
     state_add_number(status, "servers-down", service->down);
     size_t unchecked = 0;
     for (size_t i = 0; i < service->server_count; i++)
-        unchecked += service->servers[i].health == STEERING_UNCHECKED;
+        unchecked +=
+            service->servers[i].health == STEERING_UNCHECKED && !service->servers[i].is_removed;
     state_add_number(status, "servers-unchecked", unchecked);
     state_add_number(status, "weight-up", service->weight_up);
     add_servers(virtual, "real-server", service);

@@ -163,7 +163,7 @@ void publish_quorum_conditions(struct health_service *service)
                                            .answer = service->answer,
                                            .kept = service->kept,
                                            .untried = service->lost && waits_for_quorum(service),
-                                           .up = service->server_count - service->down,
+                                           .up = service->up,
                                            .weight_up = service->weight_up,
                                            .quorum = service->quorum,
                                            .hysteresis = service->hysteresis,
@@ -214,9 +214,11 @@ static void judge_service(const struct health_service *service, uint64_t now,
 {
     bool any_up = false;
     for (size_t i = 0; i < service->server_count && !any_up; i++)
-        any_up = service->servers[i].health == STEERING_UP;
+        any_up = service->servers[i].health == STEERING_UP && !service->servers[i].is_removed;
     for (size_t i = 0; i < service->server_count; i++) {
         const struct health_server *server = &service->servers[i];
+        if (server->is_removed)
+            continue;
         struct health_observation observation =
             name_observation(HEALTH_TOPIC_RESULTS, service, server);
         observation.real.health = server->health;

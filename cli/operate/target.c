@@ -32,8 +32,9 @@ void target_release(struct target *target)
  * Read the configured real servers of a virtual server, which include those of other members. If
  * the user has named an address, read only those at that address. server->server is NULL if there
  * is no such virtual server.
+ * @param of_state Read this node's state instead, which also has deleted servers with clients.
  */
-static void read_reals(struct session *session, const struct target *target,
+static void read_reals(struct session *session, const struct target *target, bool of_state,
                        struct operate_server *server)
 {
     struct endpoint_address real;
@@ -41,7 +42,10 @@ static void read_reals(struct session *session, const struct target *target,
     AUTO_FREE char *text = format_xml(target->server);
     AUTO_FREE char *filter = xformat(FILTER_SERVERS_BEGIN REALS_OF FILTER_SERVERS_END, text,
                                      is_named ? real.address : "");
-    session_get_config(session, NC_DATASTORE_RUNNING, filter, &server->data, NULL);
+    if (of_state)
+        session_get(session, filter, &server->data, NULL);
+    else
+        session_get_config(session, NC_DATASTORE_RUNNING, filter, &server->data, NULL);
     /* An empty name in the filter matches every virtual server. */
     server->server =
         *target->server ? data_find(data_sibling(server->data, "virtual-servers"), "virtual-server")
@@ -53,18 +57,25 @@ static void server_clear(struct operate_server *server)
     lyd_free_all(server->data);
 }
 
-/* Find "ADDRESS", "ADDRESS:PORT" or "[ADDRESS]:PORT" among the real servers. */
-static enum status find_real(const struct lyd_node *server, const char *word, struct target *target)
+/* Count the real servers at "ADDRESS", "ADDRESS:PORT" or "[ADDRESS]:PORT", and find the last. */
+static size_t count_reals(const struct lyd_node *server, const char *word,
+                          const struct lyd_node **found)
 {
-    const struct lyd_node *found = NULL;
     size_t count = 0;
     struct endpoint_address address;
     DATA_FOR(endpoint_read_address(word, &address) ? server : NULL, "real-server", real) {
         if (look_is_at(real, &address)) {
-            found = real;
+            *found = real;
             count++;
         }
     }
+    return count;
+}
+
+static enum status find_real(const struct lyd_node *server, const char *word, struct target *target)
+{
+    const struct lyd_node *found = NULL;
+    const size_t count = count_reals(server, word, &found);
     if (count != 1) {
         if (count)
             terminal_error("%s is %zu real servers of %s: name the port, too", word, count,
@@ -85,13 +96,16 @@ static enum status find_reals(struct session *session, const char *command, bool
 {
     CLEANUP(server_clear) struct operate_server own = {0};
     CLEANUP(server_clear) struct operate_server group = {0};
-    read_reals(session, target, &group);
+    read_reals(session, target, false, &group);
     if (!group.server && !operate_read(session, target->server, &own)) {
         director_suggest_option(session, command, target->server);
         fail_over_mention(session, command, target->server);
         return STATUS_UNKNOWN;
     }
-    return one ? find_real(group.server ? group.server : own.server, target->real_text.text, target)
+    const struct lyd_node *unused;
+    if (one && group.server && !count_reals(group.server, target->real_text.text, &unused))
+        read_reals(session, target, true, &own);
+    return one ? find_real(own.server ? own.server : group.server, target->real_text.text, target)
                : STATUS_WELL;
 }
 

@@ -30,12 +30,13 @@
 #define FAILED_AT(TIME) .verdict = {STEERING_DOWN, AS_SET, .since = (TIME), .may_stay = true}
 #define PORT_DEAD_AT(TIME)                                                                         \
     .verdict = {STEERING_DOWN, AS_SET, .since = (TIME), .may_stay = true, .port_is_dead = true}
+#define DOWN_BY(FAILURE, ...) .verdict = {STEERING_DOWN, AS_SET, .failure = (FAILURE), __VA_ARGS__}
 #define COLD(STEP) .verdict = {STEERING_UP, AS_SET, .ramp_step = (STEP)}
 
 /* Its order. */
 #define DRAINS .order = STEERING_ORDER_DRAIN
 #define DRAINED DRAINS, .drained = true
-#define LEAVES .order = STEERING_ORDER_LEAVE
+#define LEAVES .order = STEERING_ORDER_LEAVE, .is_removed = true
 #define FORCED_UP_WITH(WEIGHT) .order = STEERING_ORDER_UP, .order_weight = WEIGHT
 #define FORCED_UP FORCED_UP_WITH(AS_SET)
 #define FORCED_DOWN .order = STEERING_ORDER_DOWN
@@ -100,6 +101,45 @@ static const struct row {
     {"override-weight", {TCP_2}, {{REAL, UP_WITH(7), WEIGHS(3)}}, "3", SERVES, MET},
     {"with the weight 0", {TCP}, {{REAL, UP}, {REAL, UP, WEIGHS(0)}}, "1p", SERVES, MET},
     {"of a dead server", {TCP}, {{REAL, DOWN, WEIGHS(3)}}, "-", NOBODY, LOST},
+
+    /* Removed servers. */
+    {"it gets no client", {TCP}, {{REAL, UP, LEAVES}, {REAL, UP}}, "p1", SERVES, MET},
+    {"even as the last", {TCP}, {{REAL, UP, LEAVES}, {REAL, DOWN}}, "p-", NOBODY, LOST},
+    {"a backup", {TCP}, {{REAL, UP}, {BACKUP, UP, LEAVES}}, "1p", SERVES, MET},
+    {"it refuses", {TCP}, {{REAL, DOWN_BY(STEERING_REFUSED), LEAVES}}, "p", NOBODY, LOST},
+    {"with UDP, too", {UDP}, {{REAL, DOWN_BY(STEERING_REFUSED), LEAVES}}, "-", NOBODY, LOST},
+    {"it answers wrongly",
+     {TCP},
+     {{REAL, DOWN_BY(STEERING_WRONG_ANSWER), LEAVES}},
+     "p",
+     NOBODY,
+     LOST},
+    {"it hangs", {TCP}, {{REAL, DOWN_BY(STEERING_NO_ANSWER), LEAVES}}, "-", NOBODY, LOST},
+    {"it is off", {TCP}, {{REAL, DOWN_BY(STEERING_UNREACHED), LEAVES}}, "-", NOBODY, LOST},
+    {"also during a drain",
+     {TCP},
+     {{REAL, DOWN_BY(STEERING_UNREACHED), DRAINS, .is_removed = true}},
+     "-",
+     NOBODY,
+     LOST},
+    {"a mere drain keeps it",
+     {TCP},
+     {{REAL, DOWN_BY(STEERING_UNREACHED), DRAINS}},
+     "p",
+     NOBODY,
+     LOST},
+    {"it has lost its role",
+     {TCP},
+     {{REAL, DOWN_BY(STEERING_WRONG_ANSWER, .has_other_role = true), LEAVES}},
+     "-",
+     NOBODY,
+     LOST},
+    {"or has only ceased to listen",
+     {TCP},
+     {{REAL, DOWN_BY(STEERING_REFUSED, .has_other_role = true, .port_is_dead = true), LEAVES}},
+     "p",
+     NOBODY,
+     LOST},
 
     /* New real servers. */
     {"a new one waits", {TCP}, {{REAL, UP}, {REAL, NEW}}, "1l", SERVES, MET},
