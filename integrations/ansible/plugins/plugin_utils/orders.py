@@ -298,7 +298,8 @@ def wait_until_drained(members: list[Session], target: Target, options: Options)
         who = ", ".join(dict.fromkeys(texts(reply, "lacking-member", "unheard-member")))
         raise Failure(f"{who or 'A member'} cannot be heard, and may still send clients to "
                       f"{target}. The drain goes on until 'resume'.")
-    return []
+    cut = reply.findtext("connections-cut")
+    return [f"The drain of {target} has cut open connections: {cut}."] if cut else []
 
 
 def still_holds(standing: Standing, ending: set[Element]) -> list[str]:
