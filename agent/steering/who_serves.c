@@ -129,29 +129,6 @@ static void apply_floor(struct farm *farm)
         keep_failed(farm, FARM_BACKUP, RANK_BACKUP);
 }
 
-/* The kernel's weights are whole numbers, so a part of the weight 1 needs a larger scale. */
-static void apply_slow_start(struct farm *farm)
-{
-    static const uint64_t finest[] = {
-        [FARM_RAMP_ALONE] = 1, [FARM_RAMP_EVEN] = 20, [FARM_RAMP_STEEP] = 10000};
-    static const uint64_t divisors[STEERING_RAMP_STEPS] = {10000, 2500, 600, 150, 60,
-                                                           30,    15,   8,   4,   2};
-    uint64_t least = UINT32_MAX, scale = 1;
-    for (size_t i = 0; i < farm->count; i++)
-        if (farm->servers[i].weight && farm->servers[i].verdict.ramp_step)
-            least = MIN(least, farm->servers[i].weight);
-    while (least * scale < finest[farm->ramp])
-        scale *= 10;
-    for (struct farm_server *at = farm->servers; at != farm->servers + farm->count; at++) {
-        const uint64_t whole = at->weight * scale, step = at->verdict.ramp_step;
-        const uint64_t part = !step ? whole
-                              : farm->ramp == FARM_RAMP_STEEP
-                                  ? whole / divisors[step - 1]
-                                  : whole * (2 * step - 1) / 2 / STEERING_RAMP_STEPS;
-        at->weight = (uint32_t)MAX(part, MIN(whole, 1));
-    }
-}
-
 /* Return the place of a sorry server that gets no new clients, but may keep its connections. */
 static enum farm_place place_sorry(const struct farm *farm, const struct farm_server *server,
                                    enum rank serving, bool is_paused)
@@ -228,9 +205,6 @@ struct farm_state who_serves(struct farm *farm)
         serving += serves;
         kept += at->is_kept;
     }
-    /* A server that passes its checks must not leave its share to one that fails them. */
-    if (farm->ramp && !kept)
-        apply_slow_start(farm);
     state.answer = find_answer(farm, rank, state);
     if (farm_works(state) && kept == serving)
         state.answer = SERVES_BY_FLOOR;

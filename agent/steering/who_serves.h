@@ -48,14 +48,6 @@ struct farm_server {
     struct steering_key key;     /**< Borrows its strings. */
 };
 
-/** How the weight of a server grows in a slow start. That depends on the scheduler. */
-enum farm_ramp {
-    FARM_NO_RAMP,
-    FARM_RAMP_ALONE, /**< Evenly. The other weights are no shares, so they must stay. */
-    FARM_RAMP_EVEN,  /**< Evenly. The other weights are scaled up where that is needed. */
-    FARM_RAMP_STEEP, /**< Likewise, but from very little, since old connections count. */
-};
-
 /** The servers of a virtual server, with its rules. */
 struct farm {
     struct farm_server *servers; /**< The real servers come first. */
@@ -68,7 +60,6 @@ struct farm {
     /** What a lost quorum takes away: nothing, the route of "announce", or the VRRP address. */
     enum { FARM_KEEPS_ADDRESS, FARM_LOSES_ROUTE, FARM_LOSES_ADDRESS } without_quorum;
     /* The following fields are facts of one IPVS service. They change no answer. */
-    enum farm_ramp ramp;
     bool quiesces;     /**< Weight 0 sends the clients of a failed server elsewhere. */
     bool keeps_drains; /**< A draining server that has failed can keep its connections. */
 };

@@ -16,6 +16,7 @@
 #include "backends/ipvs/director/director.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/drift.h"
+#include "backends/ipvs/director/ramp.h"
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/director/unsettled.h"
 #include "backends/ipvs/drains.h"
@@ -70,6 +71,7 @@ static void close_directors(struct ipvs_directors *directors)
     for (size_t i = 0; i < directors->count; i++)
         ipvs_director_close(directors->engines[i]);
     directors->count = 0;
+    ipvs_ramps_end(directors->ramps);
     ipvs_backup_end(directors->backup);
     ipvs_watch_end(directors->watch);
     if (directors->mounts_file >= 0)
@@ -104,6 +106,7 @@ static struct ipvs_directors *new_directors(struct backend *backend, const struc
     const struct entry_list servers = lookup_list(backend->schema, running, SERVERS);
     directors->groups = ipvs_groups_in((const struct entry *const *)servers.entries, servers.count);
     directors->steered = ipvs_steered_begin(directors);
+    directors->ramps = ipvs_ramps_begin(directors);
     directors->backup = ipvs_backup_begin(directors, ipvs_steered_pass);
     directors->drains = ipvs_drains_begin(directors);
     directors->watch = ipvs_watch_begin(directors);

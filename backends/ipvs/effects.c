@@ -9,7 +9,7 @@
 
 #include "agent/datastore/lookup.h"
 #include "agent/preview/addresses.h"
-#include "backends/ipvs/director/steered.h"
+#include "backends/ipvs/director/ramp.h"
 #include "backends/ipvs/effects_orders.h"
 #include "backends/ipvs/effects_servers.h"
 #include "backends/ipvs/model/group.h"
@@ -283,7 +283,7 @@ static void review(struct preview *preview, const struct snapshot *snapshot,
     if (!leaf_number(health, "slow-start"))
         return;
     const char *scheduler = strchr(leaf_value(server, "scheduler"), ':') + 1;
-    if (!ipvs_find_ramp(scheduler))
+    if (!ipvs_ramp_works_with(scheduler))
         preview_add(preview, EFFECT_NONE, false, preview_setting(health, "slow-start"),
                     "Virtual server %s: slow-start has no effect with the scheduler %s. It works "
                     "with wlc and wrr.",

@@ -8,6 +8,7 @@
 #include "agent/steering/steering.h"
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/ramp.h"
 #include "backends/ipvs/director_state.h"
 #include "backends/ipvs/filter/state.h"
 #include "backends/ipvs/kernel/area.h"
@@ -49,30 +50,30 @@ static void set_statistics(double *row, const struct ipvs_statistics *statistics
 }
 
 /* Adds the metric rows for a virtual server, given its service in the kernel. */
-typedef void (*add_fn)(struct metric_table *table, const struct lyd_node *node,
-                       const struct ipvs_service *service);
+typedef void (*add_fn)(struct metric_table *table, const struct ipvs_engine *engine,
+                       const struct lyd_node *node, const struct ipvs_service *service);
 
-static void add_virtual(struct metric_table *table, const struct lyd_node *node,
-                        const struct ipvs_service *service)
+static void add_virtual(struct metric_table *table, const struct ipvs_engine *engine,
+                        const struct lyd_node *node, const struct ipvs_service *service)
 {
     double *row = metric_table_add(table, (const char *[]){leaf_value(node, "name")});
     set_statistics(row, &service->statistics);
 }
 
 static void add_real(struct metric_table *table, const char *name, const struct lyd_node *real,
-                     const struct ipvs_destination *destination)
+                     const struct ipvs_destination *destination, struct ipvs_ramps *ramps)
 {
     const char *labels[] = {name, leaf_value(real, "address"), leaf_value(real, "port")};
     double *row = metric_table_add(table, labels);
-    row[0] = metric_whole(destination->weight);
+    row[0] = metric_whole(ipvs_ramp_unscale(ramps, real, destination->weight));
     row[1] = metric_whole(destination->active);
     row[2] = metric_whole(destination->inactive);
     row[3] = metric_whole(destination->persistent);
     set_statistics(row + 4, &destination->statistics);
 }
 
-static void add_reals(struct metric_table *table, const struct lyd_node *node,
-                      const struct ipvs_service *service)
+static void add_reals(struct metric_table *table, const struct ipvs_engine *engine,
+                      const struct lyd_node *node, const struct ipvs_service *service)
 {
     const char *name = leaf_value(node, "name");
     CHILDREN(node, "real-server", child) {
@@ -81,17 +82,17 @@ static void add_reals(struct metric_table *table, const struct lyd_node *node,
             continue;
         const struct ipvs_destination *destination = ipvs_service_find(service, &id);
         if (destination)
-            add_real(table, name, child, destination);
+            add_real(table, name, child, destination, engine->directors->ramps);
     }
 }
 
-static void add_group(struct metric_table *table, const struct lyd_node *node,
-                      const struct ipvs_index *index, add_fn add)
+static void add_group(struct metric_table *table, const struct ipvs_engine *engine,
+                      const struct lyd_node *node, const struct ipvs_index *index, add_fn add)
 {
     struct ipvs_group_sum sum;
     ipvs_group_sum(node, index, &sum);
     if (sum.present && sum.present == sum.wanted)
-        add(table, node, &sum.service);
+        add(table, engine, node, &sum.service);
     ipvs_group_sum_clear(&sum);
 }
 
@@ -127,11 +128,11 @@ static void add_servers(struct metric_table *table, const struct snapshot *runni
         if (!ipvs_engine_serves(engine, node))
             continue;
         if (ipvs_group_member(lyd_child(node))) {
-            add_group(table, node, &reading->index, add);
+            add_group(table, engine, node, &reading->index, add);
         } else if (ipvs_desired_service_id(node, &id)) {
             const struct ipvs_service *service = ipvs_index_find(&reading->index, &id);
             if (service)
-                add(table, node, service);
+                add(table, engine, node, service);
         }
     }
 }
@@ -221,7 +222,7 @@ static const struct metric director_metrics[] = {
 static const struct metric virtual_metrics[] = {STATISTICS, {0}};
 
 static const struct metric real_metrics[] = {
-    {"weight", NULL, METRIC_GAUGE, "Weight in the kernel's table.", false},
+    {"weight", NULL, METRIC_GAUGE, "Weight in effect, on the configuration's scale.", false},
     {"active-connections", NULL, METRIC_GAUGE, "Connections that are established.", false},
     {"inactive-connections", NULL, METRIC_GAUGE,
      "Connections that have ended or not begun, and that the kernel remembers.", false},

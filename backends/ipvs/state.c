@@ -10,6 +10,7 @@
 #include "backends/ipvs/announce/state.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/placement.h"
+#include "backends/ipvs/director/ramp.h"
 #include "backends/ipvs/director_state.h"
 #include "backends/ipvs/filter/state.h"
 #include "backends/ipvs/kernel/area.h"
@@ -75,7 +76,9 @@ static void add_destination(const struct reading *reading, struct lyd_node *real
                             const struct ipvs_service *service,
                             const struct ipvs_destination *destination)
 {
-    state_add_number(real, "effective-weight", destination->weight);
+    state_add_number(
+        real, "effective-weight",
+        ipvs_ramp_unscale(reading->engine->directors->ramps, real, destination->weight));
     state_add(real, "effective-forwarding-method", ipvs_method_name(destination->method));
     state_add_number(real, "statistics/active-connections", destination->active);
     state_add_number(real, "statistics/inactive-connections", destination->inactive);

@@ -18,6 +18,7 @@ pytestmark = pytest.mark.kernel
 COLD, WARM, THIRD = HOSTS = [f"198.51.100.{number}" for number in (11, 12, 13)]
 PORT, CHECK_PORT = 80, 81
 WEIGHT, EXCEPTION = "effective-weight", "health/status/exception"
+EVEN = {COLD: 1, WARM: 1}
 SLOW = "<slow-start>600</slow-start>"
 
 
@@ -89,28 +90,67 @@ def enter_recovered(site):
     site.servers.start(COLD, CHECK_PORT)
 
 
-@pytest.mark.parametrize("scheduler, enter, weights", [
-    ("wlc", enter_new, ("1", "10000")), ("wlc", enter_resumed, ("1", "10000")),
-    ("wrr", enter_enabled, ("5", "100")), ("wrr", enter_recovered, ("5", "100"))])
-def test_a_slow_start_begins_when_a_server_enters_service(site, scheduler, enter, weights):
+def read_kernel():
+    """The scheduler, and the weights of the servers by address."""
+    lines = [line.split() for line in subprocess.check_output(
+        ["ip", "netns", "exec", DIRECTOR, "ipvsadm", "-S", "-n"], text=True).splitlines()]
+    return lines[0][4], {words[4].split(":")[0]: int(words[words.index("-w") + 1])
+                         for words in lines[1:]}
+
+
+def wait_for_kernel(scheduler, weights):
+    wait_for(lambda: read_kernel() == (scheduler, weights), f"{scheduler} with {weights}")
+
+
+@pytest.mark.parametrize("scheduler, enter", [
+    ("wlc", enter_new), ("nq", enter_resumed), ("wrr", enter_enabled), ("twos", enter_recovered)])
+def test_a_slow_start_begins_when_a_server_enters_service(site, scheduler, enter):
     site.serve([COLD, WARM], f"<scheduler>{scheduler}</scheduler>", SLOW)
-    assert read(site.session, WEIGHT) == {f"web {COLD}": "1", f"web {WARM}": "1"}
+    assert read_kernel() == (scheduler, EVEN)
     enter(site)
-    expect(site.session, WEIGHT, dict(zip((f"web {COLD}", f"web {WARM}"), weights)))
+    wait_for_kernel("wrr", {COLD: 1, WARM: 19})
+    assert read(site.session, WEIGHT) == {f"web {COLD}": "1", f"web {WARM}": "1"}
     answers = site.count_answers(60)
-    assert answers[COLD] <= 6 and answers[COLD] + answers[WARM] == 60
+    assert answers[COLD] <= 4 and answers[COLD] + answers[WARM] == 60
     assert "slow start" in site.run("servers web")
     site.restart()
-    expect(site.session, WEIGHT, {f"web {COLD}": "1", f"web {WARM}": "1"})
+    wait_for_kernel(scheduler, EVEN)
     wait_until_well(site.session)
 
 
 def test_a_slow_start_ends(site):
     site.serve([COLD, WARM], checks="<slow-start>2</slow-start>")
     enter_resumed(site)
-    assert read(site.session, WEIGHT)[f"web {WARM}"] == "10000"
-    expect(site.session, WEIGHT, {f"web {COLD}": "1", f"web {WARM}": "1"})
+    assert read_kernel()[0] == "wrr"
+    wait_for_kernel("wlc", EVEN)
     assert not read(site.session, EXCEPTION)
+
+
+def test_wlc_returns_only_when_the_connections_are_level(site):
+    site.serve([COLD, WARM], checks="<slow-start>1</slow-start>")
+    site.run(f"drain --tag {COLD}")
+    held = [site.clients.connect("tcp", PORT) for _ in range(3)]
+    site.run(f"resume --tag {COLD}")
+    expect(site.session, EXCEPTION, {})
+    stays(lambda: read_kernel() == ("wrr", EVEN), "the stand-in", 5)
+    assert site.count_answers(20) == {COLD: 10, WARM: 10}
+    for connection in held:
+        connection.close()
+    wait_for_kernel("wlc", EVEN)
+
+
+def test_a_slow_start_is_no_drift_and_shows_no_scaled_weight(site):
+    site.serve([COLD, WARM], checks=SLOW)
+    site.run("set director main reconcile-interval 1s", "set director main on-drift report",
+             *(f"set virtual-server web real-server {host}:80 weight 100" for host in EVEN), "commit")
+    enter_resumed(site)
+    stays(lambda: read_kernel() == ("wrr", {COLD: 1, WARM: 19}), "the ramp", 2.5)
+    assert read(site.session, WEIGHT) == {f"web {COLD}": "5", f"web {WARM}": "100"}
+    assert "METRIC" in site.run("metrics real-server weight")
+    wait_until_well(site.session)
+    site.run("delete virtual-server web health slow-start", "commit")
+    assert read_kernel() == ("wlc", dict.fromkeys(EVEN, 100))
+    assert set(read(site.session, WEIGHT).values()) == {"100"}
 
 
 @pytest.mark.parametrize("pause", ["start", "failover"])
@@ -135,14 +175,14 @@ def test_no_slow_start_begins_for_a_server_that_has_recovered_unseen(site, pause
     assert not read(site.session, EXCEPTION)
 
 
-@pytest.mark.parametrize("scheduler", ["rr", "mh"])
+@pytest.mark.parametrize("scheduler", ["rr", "mh", "ovf"])
 def test_the_preview_says_where_a_slow_start_has_no_effect(site, scheduler):
     site.serve([COLD, WARM], f"<scheduler>{scheduler}</scheduler>")
     assert f"no effect with the scheduler {scheduler}" in site.run(
         "set virtual-server web health slow-start 10m", "validate")
     site.run("commit")
     enter_resumed(site)
-    stays(lambda: set(read(site.session, WEIGHT).values()) == {"1"}, "the weights", 0.5)
+    stays(lambda: read_kernel() == (scheduler, EVEN), "the weights", 0.5)
 
 
 def test_a_drain_of_udp_ends_within_seconds(site):

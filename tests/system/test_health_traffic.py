@@ -163,12 +163,12 @@ def test_slow_start(webs, session, ipvs):
     seen = []
 
     def grown():
-        weight = weights().get("198.51.100.11")
-        if weight is not None and weight not in seen:
-            seen.append(weight)
-        return weight == 100
+        now = weights()
+        if "198.51.100.11" in now:
+            seen.append(now["198.51.100.11"] / now["198.51.100.12"])
+        return list(now.values()) == [100, 100]
     wait_for(grown, "the whole weight")
-    assert len(seen) >= 4 and seen == sorted(seen) and seen[0] < 50
+    assert len(set(seen)) >= 4 and min(seen) < 0.25
 
 
 def test_a_clock_that_jumps_changes_nothing(move_clock, webs, session, ipvs):

@@ -31,7 +31,6 @@
 #define PORT_DEAD_AT(TIME)                                                                         \
     .verdict = {STEERING_DOWN, AS_SET, .since = (TIME), .may_stay = true, .port_is_dead = true}
 #define DOWN_BY(FAILURE, ...) .verdict = {STEERING_DOWN, AS_SET, .failure = (FAILURE), __VA_ARGS__}
-#define COLD(STEP) .verdict = {STEERING_UP, AS_SET, .ramp_step = (STEP)}
 
 /* Its order. */
 #define DRAINS .order = STEERING_ORDER_DRAIN
@@ -292,43 +291,6 @@ static const struct row {
     {"and with a page", {TCP_2, .floor = 1}, {{REAL, FAILED_AT(1)}, {PAGE}}, "-1", SORRY, LOST},
 };
 
-#define EVEN .ramp = FARM_RAMP_EVEN
-#define STEEP .ramp = FARM_RAMP_STEEP
-#define WEIGHT(NUMBER) .configured_weight = NUMBER
-
-static void a_slow_start_scales_the_weights(void **state)
-{
-    static const struct {
-        struct farm farm;
-        struct farm_server servers[3];
-        uint32_t weights[3];
-    } cases[] = {
-        {{TCP, EVEN}, {{REAL, UP}, {HEAVY, UP}}, {1, 5}},
-        {{TCP, EVEN}, {{REAL, COLD(1)}, {HEAVY, UP}}, {5, 500}},
-        {{TCP, EVEN}, {{REAL, COLD(10)}, {REAL, UP}}, {95, 100}},
-        {{TCP, EVEN}, {{WEIGHT(100), COLD(1)}, {REAL, UP}}, {5, 1}},
-        {{TCP, EVEN}, {{REAL, COLD(1)}, {HEAVY, COLD(2)}, {REAL, UP}}, {5, 75, 100}},
-        {{TCP, EVEN}, {{REAL, COLD(1), WEIGHS(2)}, {REAL, UP}}, {1, 10}},
-        {{TCP, EVEN}, {{REAL, COLD(1), DRAINS}, {REAL, UP}}, {0, 1}},
-        {{TCP, STEEP}, {{REAL, COLD(1)}, {WEIGHT(65535), UP}}, {1, 655350000}},
-        {{TCP, STEEP}, {{REAL, COLD(10)}, {REAL, UP}}, {5000, 10000}},
-        {{TCP, .ramp = FARM_RAMP_ALONE}, {{HEAVY, COLD(5)}, {REAL, UP}}, {2, 1}},
-        {{TCP}, {{HEAVY, COLD(1)}, {REAL, UP}}, {5, 1}},
-        {{TCP, EVEN, .floor = 2}, {{REAL, COLD(1)}, {REAL, FAILED_AT(1)}}, {1, 1}},
-    };
-    for (size_t i = 0; i < COUNT(cases); i++) {
-        struct farm_server servers[3];
-        struct farm farm = cases[i].farm;
-        memcpy(servers, cases[i].servers, sizeof(servers));
-        farm.servers = servers;
-        farm.count = COUNT(servers);
-        who_serves(&farm);
-        for (size_t k = 0; k < farm.count; k++)
-            if (servers[k].weight != cases[i].weights[k])
-                fail_msg("case %zu: server %zu has the weight %u", i, k, servers[k].weight);
-    }
-}
-
 static void the_last_server_is_one_that_works_or_may(void **state)
 {
     static const struct {
@@ -403,7 +365,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_case_has_its_table_and_answer),
-        cmocka_unit_test(a_slow_start_scales_the_weights),
         cmocka_unit_test(the_last_server_is_one_that_works_or_may),
         cmocka_unit_test(the_quorum_has_hysteresis),
         cmocka_unit_test(orders_count_for_the_quorum),

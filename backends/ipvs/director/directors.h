@@ -28,6 +28,7 @@ struct ipvs_directors {
     struct serving_follower serving;
     /** Applies check results and operators' overrides (agent/steering) to the kernel. Owned. */
     struct ipvs_steered *steered;
+    struct ipvs_ramps *ramps;   /**< The virtual servers that are in a slow start. Owned. */
     struct ipvs_backup *backup; /**< The addresses for which this node is a VRRP backup. Owned. */
     struct ipvs_drains *drains; /**< The real servers that are draining. Owned. */
     struct ipvs_losses *losses; /**< Finds what a planned move would cost. Owned. */

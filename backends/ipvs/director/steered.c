@@ -16,6 +16,7 @@
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/leaving.h"
 #include "backends/ipvs/director/placement.h"
+#include "backends/ipvs/director/ramp.h"
 #include "backends/ipvs/director/report.h"
 #include "backends/ipvs/director/slots.h"
 #include "backends/ipvs/director/tuning.h"
@@ -60,20 +61,6 @@ bool ipvs_weight_0_suffices(const struct ipvs_engine *engine, const struct ipvs_
                                                  !atomic_load(&engine->unties_for_drain));
 }
 
-enum farm_ramp ipvs_find_ramp(const char *scheduler)
-{
-    static const struct {
-        const char *scheduler;
-        enum farm_ramp ramp;
-    } ramps[] = {{"wlc", FARM_RAMP_STEEP}, {"sed", FARM_RAMP_STEEP}, {"nq", FARM_RAMP_STEEP},
-                 {"wrr", FARM_RAMP_EVEN},  {"twos", FARM_RAMP_EVEN}, {"fo", FARM_RAMP_ALONE},
-                 {"ovf", FARM_RAMP_ALONE}};
-    for (size_t i = 0; i < COUNT(ramps); i++)
-        if (!strcmp(scheduler, ramps[i].scheduler))
-            return ramps[i].ramp;
-    return FARM_NO_RAMP;
-}
-
 static void ask_who_serves(const struct ipvs_engine *engine, const struct ipvs_service *service,
                            struct farm *farm)
 {
@@ -84,7 +71,6 @@ static void ask_who_serves(const struct ipvs_engine *engine, const struct ipvs_s
     farm->keeps_drains =
         (service->id.mark || service->id.protocol != IPPROTO_UDP) &&
         (!(service->flags & IP_VS_SVC_F_PERSISTENT) || atomic_load(&engine->unties));
-    farm->ramp = ipvs_find_ramp(service->scheduler);
     who_serves(farm);
 }
 
@@ -142,27 +128,37 @@ static bool place(const struct steer *steer, const struct farm_server *server,
                         : has_clients(steer, &destination->id, is_idle);
 }
 
-/* The farm has the destinations and then the sorry servers, in the same order, and perhaps more. */
+/* Leave out the removed servers that have no destination, since they do not fit the service. */
+static void align_farm(struct farm *farm, const struct ipvs_service *service)
+{
+    const size_t count = service->count + service->sorry_count;
+    for (size_t from = 0, to = 0; to < count && farm->count > count; from++) {
+        const struct ipvs_destination *destination =
+            to < service->count ? &service->destinations[to] : &service->sorry[to - service->count];
+        if (farm->servers[from].node == destination->node)
+            farm->servers[to++] = farm->servers[from];
+    }
+    farm->count = count;
+}
+
+/* The farm has the destinations and then the sorry servers, in the same order. */
 static void place_servers(struct steer *steer, const char *name)
 {
     struct ipvs_service *service = steer->service;
+    const size_t reals = service->count;
     size_t kept = 0;
     farm_read(steer->engine->backend->agent, service->node, name, &steer->farm);
+    align_farm(&steer->farm, service);
     ask_who_serves(steer->engine, service, &steer->farm);
-    const struct farm_server *server = steer->farm.servers;
-    for (size_t i = 0; i < service->count; i++) {
-        while (server->node != service->destinations[i].node)
-            server++;
-        if (place(steer, server, &service->destinations[i]))
+    ipvs_ramp_apply(steer->engine->directors->ramps, service, steer->held, &steer->farm);
+    for (size_t i = 0; i < reals; i++)
+        if (place(steer, &steer->farm.servers[i], &service->destinations[i]))
             service->destinations[kept++] = service->destinations[i];
-    }
     service->count = kept;
     for (size_t i = 0; i < service->sorry_count; i++) {
         struct ipvs_destination sorry = service->sorry[i];
         struct ipvs_destination *real = desired_already(service, kept, &sorry.id);
-        while (server->node != sorry.node)
-            server++;
-        if (place(steer, server, &sorry) && (!real || sorry.weight))
+        if (place(steer, &steer->farm.servers[reals + i], &sorry) && (!real || sorry.weight))
             add_destination(service, real, &sorry, sorry.node);
     }
 }

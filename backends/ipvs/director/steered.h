@@ -32,9 +32,6 @@ void ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
 void ipvs_steered_settle(struct ipvs_engine *engine, const struct ipvs_table *desired,
                          const struct ipvs_operations *operations);
 
-/** Return how a slow start works with a scheduler, such as "wlc". Any thread. */
-enum farm_ramp ipvs_find_ramp(const char *scheduler);
-
 /** Return ipvs_service_reschedules() for the director's present parameters. Any thread. */
 bool ipvs_weight_0_suffices(const struct ipvs_engine *engine, const struct ipvs_service *service);
 

@@ -1,0 +1,206 @@
+#include "backends/ipvs/director/ramp.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/core/agent.h"
+#include "agent/datastore/lookup.h"
+#include "agent/steering/slow_start.h"
+#include "backends/ipvs/director/directors.h"
+#include "backends/ipvs/director/steered.h"
+#include "base/hash_table.h"
+
+constexpr char STAND_IN[] = "wrr";
+constexpr uint64_t TICK_MS = 2000;
+constexpr uint64_t LEVELLING_MS = 5 * 60 * 1000; /* The kernel counts closed connections for 2. */
+constexpr double LEVEL = 4; /* So many clients in a row may go to one server after the stand-in. */
+
+/* What a real server shows in place of the kernel's weight. */
+struct shown {
+    uint64_t server; /* From hash_server(). */
+    uint32_t weight;
+};
+
+/* One virtual server. Each tick steers it again, and ends the ramp if nothing has needed it. */
+struct ramp {
+    struct hash_link link;
+    char *name;          /* Owned. */
+    struct shown *shown; /* Owned. */
+    size_t count;
+    uint64_t carriers; /* See slow_start_weigh(). */
+    uint64_t cold_at;  /* When a server was last seen in its slow start, by uv_now(). */
+    bool is_needed;    /* Since the last tick. */
+    bool is_over;      /* It stays for one more tick, since the kernel's weights follow later. */
+};
+
+struct ipvs_ramps {
+    struct ipvs_directors *directors;
+    uv_thread_t core;
+    uv_timer_t timer; /* Runs while the table has a ramp. */
+    uv_mutex_t lock;  /* Guards the table and its ramps. */
+    struct hash_table table;
+};
+
+bool ipvs_ramp_works_with(const char *scheduler)
+{
+    static const char *const schedulers[] = {"wlc", "wrr", "sed", "nq", "twos"};
+    for (size_t i = 0; i < COUNT(schedulers); i++)
+        if (!strcmp(scheduler, schedulers[i]))
+            return true;
+    return false;
+}
+
+static void remove_ramp(struct ipvs_ramps *ramps, struct ramp *ramp)
+{
+    hash_table_remove(&ramps->table, &ramp->link);
+    free(ramp->name);
+    free(ramp->shown);
+    free(ramp);
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    struct ipvs_ramps *ramps = timer->data;
+    uv_mutex_lock(&ramps->lock);
+    for (struct ramp *ramp = hash_table_next(&ramps->table, nullptr), *next; ramp; ramp = next) {
+        next = hash_table_next(&ramps->table, ramp);
+        if (ramp->is_over) {
+            remove_ramp(ramps, ramp);
+            continue;
+        }
+        ramp->is_over = !ramp->is_needed;
+        ramp->is_needed = false;
+        ipvs_steered_soon(ramps->directors->steered, (const char *[]){ramp->name}, 1);
+    }
+    if (!ramps->table.count)
+        uv_timer_stop(timer);
+    uv_mutex_unlock(&ramps->lock);
+}
+
+/* Return a destination's connections as ip_vs_dest_conn_overhead() counts them for wlc. */
+static double find_overhead(const struct ipvs_service *held, const struct ipvs_destination *wanted)
+{
+    const struct ipvs_destination *has = held ? ipvs_service_find(held, &wanted->id) : nullptr;
+    return has ? 256.0 * has->active + has->inactive : 0;
+}
+
+/* Whether wlc would give no server a run of clients to catch up with the others. */
+static bool is_level(const struct ipvs_service *service, const struct ipvs_service *held,
+                     const struct farm *farm)
+{
+    double overhead = 0, weight = 0;
+    for (size_t i = 0; i < service->count; i++) {
+        overhead += farm->servers[i].weight ? find_overhead(held, &service->destinations[i]) : 0;
+        weight += farm->servers[i].weight;
+    }
+    for (size_t i = 0; i < service->count; i++)
+        if (overhead * farm->servers[i].weight >
+            (find_overhead(held, &service->destinations[i]) + LEVEL) * weight)
+            return false;
+    return true;
+}
+
+/* Begin a ramp, or go on with one. `ramp` may be nullptr. */
+static struct ramp *note_cold(struct ipvs_ramps *ramps, struct ramp *ramp, const char *name)
+{
+    if (!ramps->table.count)
+        uv_timer_start(&ramps->timer, on_tick, TICK_MS, TICK_MS);
+    if (!ramp) {
+        ramp = xcalloc(1, sizeof *ramp);
+        ramp->name = xstrdup(name);
+        hash_table_add_text(&ramps->table, &ramp->link, ramp->name);
+    }
+    ramp->cold_at = uv_now(ramps->timer.loop);
+    ramp->is_needed = true;
+    ramp->is_over = false;
+    return ramp;
+}
+
+static uint64_t hash_server(const struct lyd_node *node)
+{
+    return hash_text(hash_text(0, leaf_value(node, "address")), leaf_value(node, "port"));
+}
+
+/* Give the farm the weights for wrr. @param records Whether the ramp may be changed. */
+static void weigh(struct ramp *ramp, struct farm *farm, bool records)
+{
+    AUTO_FREE uint32_t *weights = xcalloc(farm->count, sizeof *weights);
+    uint64_t carriers = ramp->carriers;
+    const bool is_cold = slow_start_is_running(farm);
+    slow_start_weigh(farm, &carriers, weights);
+    if (!records)
+        return;
+    ramp->carriers = is_cold ? carriers : 0;
+    ramp->count = 0;
+    ramp->shown = xreallocarray(ramp->shown, farm->count + 1, sizeof *ramp->shown);
+    for (size_t i = 0; i < farm->count; i++)
+        if (weights[i])
+            ramp->shown[ramp->count++] =
+                (struct shown){hash_server(farm->servers[i].node), weights[i]};
+}
+
+void ipvs_ramp_apply(struct ipvs_ramps *ramps, struct ipvs_service *service,
+                     const struct ipvs_service *held, struct farm *farm)
+{
+    const bool has_ramps =
+        leaf_number(service->node, "health/slow-start") && ipvs_ramp_works_with(service->scheduler);
+    const char *name = leaf_value(service->node, "name");
+    const uv_thread_t self = uv_thread_self();
+    const bool is_core = uv_thread_equal(&self, &ramps->core);
+    const bool is_cold = has_ramps && slow_start_is_running(farm);
+    const bool needs_stand_in = has_ramps && strcmp(service->scheduler, STAND_IN) != 0;
+    uv_mutex_lock(&ramps->lock);
+    struct ramp *ramp = hash_table_find_text(&ramps->table, name);
+    if (is_cold && is_core)
+        ramp = note_cold(ramps, ramp, name);
+    if (ramp && !ramp->is_over && (is_cold || needs_stand_in)) {
+        if (is_core && uv_now(ramps->timer.loop) - ramp->cold_at < LEVELLING_MS)
+            ramp->is_needed |= !is_level(service, held, farm);
+        weigh(ramp, farm, is_core);
+        strcpy(service->scheduler, STAND_IN);
+    } else if (ramp && is_core && !ramp->is_over) {
+        ramp->count = ramp->carriers = 0;
+    }
+    uv_mutex_unlock(&ramps->lock);
+}
+
+uint32_t ipvs_ramp_unscale(struct ipvs_ramps *ramps, const struct lyd_node *real, uint32_t weight)
+{
+    uv_mutex_lock(&ramps->lock);
+    const struct ramp *ramp =
+        weight && ramps->table.count
+            ? hash_table_find_text(&ramps->table, leaf_value(lyd_parent(real), "name"))
+            : nullptr;
+    const uint64_t server = ramp ? hash_server(real) : 0;
+    for (size_t i = 0; ramp && i < ramp->count; i++)
+        if (ramp->shown[i].server == server)
+            weight = ramp->shown[i].weight;
+    uv_mutex_unlock(&ramps->lock);
+    return weight;
+}
+
+struct ipvs_ramps *ipvs_ramps_begin(struct ipvs_directors *directors)
+{
+    struct ipvs_ramps *ramps = xcalloc(1, sizeof *ramps);
+    ramps->directors = directors;
+    ramps->core = uv_thread_self();
+    uv_mutex_init(&ramps->lock);
+    uv_timer_init(directors->backend->loop, &ramps->timer);
+    ramps->timer.data = ramps;
+    return ramps;
+}
+
+static void on_closed(uv_handle_t *timer)
+{
+    struct ipvs_ramps *ramps = timer->data;
+    while (ramps->table.count)
+        remove_ramp(ramps, hash_table_next(&ramps->table, nullptr));
+    hash_table_clear(&ramps->table);
+    uv_mutex_destroy(&ramps->lock);
+    free(ramps);
+}
+
+void ipvs_ramps_end(struct ipvs_ramps *ramps)
+{
+    uv_close((uv_handle_t *)&ramps->timer, on_closed);
+}
