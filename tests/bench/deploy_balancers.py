@@ -132,6 +132,7 @@ class Noria(Balancer):
 class Haproxy(Balancer):
     """One backend for each service, so each command names one server of one service."""
 
+    MAXCONN = 400
     COMMON = f"""
 defaults
     mode tcp
@@ -149,8 +150,8 @@ defaults
     def __init__(self, folder: pathlib.Path) -> None:
         super().__init__()
         self.folder, self.path = folder, str(folder / "admin")
-        lines = ["global", "maxconn 400", f"stats socket {self.path} level admin", self.COMMON,
-                 *self.describe_site()]
+        lines = ["global", f"maxconn {self.MAXCONN}", f"stats socket {self.path} level admin",
+                 self.COMMON, *self.describe_site()]
         (folder / "haproxy.cfg").write_text("\n".join(lines) + "\n")
         with open(folder / "log", "wb") as log:
             self.process = subprocess.Popen([*IN_DIRECTOR, "haproxy", "-db", "-f",

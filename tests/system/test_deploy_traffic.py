@@ -10,13 +10,15 @@ from at_random_network import DIRECTOR, NAMESPACES, VIP, Clients, Servers, conne
 from cli import noria
 from deploy import expect, read, run, tags
 from health import QUICK, check, health
+from kit import metrics
+from kit.hosts import entered
 from netconf import real, server, servers, stays, wait_for
 from verdict import Verdict, wait_until_well
 
 pytestmark = pytest.mark.kernel
 
 COLD, WARM, THIRD = HOSTS = [f"198.51.100.{number}" for number in (11, 12, 13)]
-PORT, CHECK_PORT = 80, 81
+PORT, CHECK_PORT, METRICS_PORT = 80, 81, 9100
 WEIGHT, EXCEPTION = "effective-weight", "health/status/exception"
 EVEN = {COLD: 1, WARM: 1}
 SLOW = "<slow-start>600</slow-start>"
@@ -103,7 +105,7 @@ def wait_for_kernel(scheduler, weights):
 
 
 @pytest.mark.parametrize("scheduler, enter", [
-    ("wlc", enter_new), ("nq", enter_resumed), ("wrr", enter_enabled), ("twos", enter_recovered)])
+    ("wlc", enter_new), ("nq", enter_resumed), ("wrr", enter_enabled), ("sed", enter_recovered)])
 def test_a_slow_start_begins_when_a_server_enters_service(site, scheduler, enter):
     site.serve([COLD, WARM], f"<scheduler>{scheduler}</scheduler>", SLOW)
     assert read_kernel() == (scheduler, EVEN)
@@ -141,12 +143,16 @@ def test_wlc_returns_only_when_the_connections_are_level(site):
 
 def test_a_slow_start_is_no_drift_and_shows_no_scaled_weight(site):
     site.serve([COLD, WARM], checks=SLOW)
-    site.run("set director main reconcile-interval 1s", "set director main on-drift report",
-             *(f"set virtual-server web real-server {host}:80 weight 100" for host in EVEN), "commit")
+    site.run("set director main reconciliation interval 1s mode report",
+             *(f"set virtual-server web real-server {host}:80 weight 100" for host in EVEN),
+             "commit")
     enter_resumed(site)
     stays(lambda: read_kernel() == ("wrr", {COLD: 1, WARM: 19}), "the ramp", 2.5)
     assert read(site.session, WEIGHT) == {f"web {COLD}": "5", f"web {WARM}": "100"}
-    assert "METRIC" in site.run("metrics real-server weight")
+    site.session.set(metrics.settings(METRICS_PORT))
+    with entered(DIRECTOR):
+        assert sorted(value for name, value in metrics.scrape(METRICS_PORT).items()
+                      if name.startswith("noria_real_server_weight{")) == [5, 100]
     wait_until_well(site.session)
     site.run("delete virtual-server web health slow-start", "commit")
     assert read_kernel() == ("wlc", dict.fromkeys(EVEN, 100))
