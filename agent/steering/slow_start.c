@@ -115,7 +115,7 @@ void slow_start_weigh(struct farm *farm, uint64_t *carriers, uint32_t shown[])
 {
     AUTO_FREE struct goal *goals = xcalloc(farm->count, sizeof *goals);
     struct loads loads = {.of = {1}, .most = MOST_LOAD};
-    double largest = 0;
+    double largest = EPSILON;
     for (const struct farm_server *at = farm->servers; at != farm->servers + farm->count; at++) {
         loads.weights[at->verdict.ramp_step] += at->weight;
         loads.total += at->weight;
@@ -132,7 +132,7 @@ void slow_start_weigh(struct farm *farm, uint64_t *carriers, uint32_t shown[])
         largest = fmax(largest, goals[i].full * goals[i].load);
         shown[i] = (uint32_t)ceil(at->weight * fmin(goals[i].load, 1) - EPSILON);
     }
-    for (uint32_t top = 1; top < HEAVIEST && largest > 0; top += 1 + top / 64)
+    for (uint32_t top = 1; top < HEAVIEST; top += 1 + top / 64)
         if (try_scale(farm, goals, top / largest))
             return;
 }
