@@ -1,6 +1,5 @@
 #include "backends/ipvs/director/leaving.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 
 #include "agent/core/agent.h"
@@ -10,6 +9,7 @@
 #include "backends/ipvs/director/steered.h"
 #include "backends/ipvs/model/desired.h"
 #include "backends/ipvs/model/group.h"
+#include "base/ip_address.h"
 
 /* Add what one service says of a leaver. The service has the flags that it gets by the commit. */
 static void judge_in(const struct ipvs_engine *engine, const struct ipvs_service *service,
@@ -66,10 +66,9 @@ static void report_loss(struct agent *agent, const struct ipvs_operation *operat
     char address[INET6_ADDRSTRLEN];
     if ((!loss.cut && !loss.moved) || progress_is_standby(agent->steering, server))
         return;
-    struct steering_key key = {
-        leaf_value(server, "name"),
-        inet_ntop(gone->id.family, gone->id.address, address, sizeof address), gone->id.port,
-        false};
+    struct steering_key key = {leaf_value(server, "name"),
+                               ip_text(ip_of_octets(gone->id.family, gone->id.address), address),
+                               gone->id.port, false};
     steering_count_loss(agent, &key, loss);
     key.port = 0; /* That port stands for the service's. */
     if (gone->id.port && gone->id.port == operation->id->port)
