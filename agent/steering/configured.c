@@ -127,8 +127,8 @@ bool steering_is_typed(const struct agent *agent, const struct steering_key *key
     return find_typed(agent, key);
 }
 
-bool steering_can_hold(const struct agent *agent, const struct snapshot *snapshot,
-                       const struct steering_target *target, const struct steering_order *order)
+static bool can_hold(const struct agent *agent, const struct snapshot *snapshot,
+                     const struct steering_target *target, const struct steering_order *order)
 {
     const struct steering_key key = target_key(target);
     if (target_selects(target))
@@ -136,6 +136,13 @@ bool steering_can_hold(const struct agent *agent, const struct snapshot *snapsho
                lookup_node(agent->schema, snapshot, UNIT, key.virtual_server);
     const struct lyd_node *node = steering_find_server(agent, snapshot, &key);
     return node && (order->is_copy || !steering_key_of(node, NULL).sorry);
+}
+
+bool steering_takes_order(const struct agent *agent, const struct steering_target *target,
+                          const struct steering_order *order)
+{
+    return can_hold(agent, agent->running, target, order) ||
+           can_hold(agent, steering_typed(agent), target, order);
 }
 
 bool steering_is_known(const struct steering *steering, const struct steering_key *key)

@@ -31,8 +31,7 @@ static bool check_orders(struct steering *steering, const struct steering_record
     for (enum steering_slot slot = 0; slot < SLOTS; slot++) {
         const struct steering_order *order = record->own[slot];
         const struct steering_target target = steering_slot_target(record, slot);
-        if (!order || steering_can_hold(agent, agent->running, &target, order) ||
-            steering_can_hold(agent, steering_typed(agent), &target, order))
+        if (!order || steering_takes_order(agent, &target, order))
             continue;
         /* The rollback of a pending commit brings the server back, which must keep its orders. */
         if (confirmed_is_pending(agent->confirmed))

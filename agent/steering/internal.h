@@ -446,9 +446,12 @@ const struct snapshot *steering_typed(const struct agent *agent);
  */
 bool steering_is_typed(const struct agent *agent, const struct steering_key *key);
 
-/** Return whether a snapshot has the server or the virtual server that an order needs. */
-bool steering_can_hold(const struct agent *agent, const struct snapshot *snapshot,
-                       const struct steering_target *target, const struct steering_order *order);
+/**
+ * Return whether the server or the virtual server that an order needs is configured for any member,
+ * or is removed and stays.
+ */
+bool steering_takes_order(const struct agent *agent, const struct steering_target *target,
+                          const struct steering_order *order);
 
 /**
  * Return whether updates, such as check results, are accepted for the server that `key` identifies.

@@ -65,6 +65,13 @@ static enum outcome read_order(struct giving *giving)
 static enum outcome check_server(struct giving *giving)
 {
     const struct steering_key key = target_key(&giving->target);
+    const struct agent *agent = giving->steering->agent;
+    const char *older = shared_orders_find_older(giving->steering);
+    if (key.address && older && !steering_find_server(agent, steering_typed(agent), &key))
+        return refuse(&giving->call->error, TAG_OPERATION_NOT_SUPPORTED, nullptr,
+                      "%s runs Noria 0.8.0, which takes no order for a deleted server: upgrade it "
+                      "first, or add the server again.",
+                      older);
     if (!key.address || giving_can_reach(giving, &key))
         return DONE;
     return refuse(&giving->call->error, TAG_IN_USE, nullptr,

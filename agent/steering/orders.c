@@ -415,7 +415,7 @@ enum shared_result shared_put(struct steering *steering, enum order_scope scope,
         return SHARED_INVALID;
     if (order.kind && !term_rest(order.since, order.until) && !kinds[order.kind].lasts)
         return SHARED_EXPIRED;
-    if (order.kind && !steering_can_hold(agent, steering_typed(agent), &target, &order))
+    if (order.kind && !steering_takes_order(agent, &target, &order))
         return SHARED_LATER;
     const struct steering_order *held = steering_find_order(steering, &target);
     const bool is_news = !held || held->since != order.since;

@@ -400,8 +400,11 @@ struct drain_progress progress_of_real(const struct steering *steering,
     if (order->kind == STEERING_ORDER_DRAIN)
         progress_of_group(steering, ORDER_ON_REAL, target, record->question,
                           !term_rest(order->since, order->until), &progress);
-    if (order->leaves && drains && progress_count_elsewhere(steering, &key))
-        progress.connections = MAX(progress.connections, progress_count_elsewhere(steering, &key));
+    const int64_t elsewhere = order->leaves ? progress_count_elsewhere(steering, &key) : 0;
+    if (elsewhere) {
+        progress.drained = false;
+        progress.connections = MAX(progress.connections, elsewhere);
+    }
     return progress;
 }
 

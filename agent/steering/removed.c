@@ -63,7 +63,8 @@ static void note(struct removed *removed, const struct steering_leaver *leaver, 
 {
     const struct steering_key key = steering_key_of(leaver->node, name);
     const uint64_t count = leaver->connections + leaver->flows;
-    if ((!count && !leaver->is_on_standby) || removed->noted++ >= NAMED_MAX)
+    if ((!count && !leaver->is_on_standby && !(leaver->stays && leaver->has_closing)) ||
+        removed->noted++ >= NAMED_MAX)
         return;
     text_printf(&removed->notes, "Virtual server %s: %s port %u ", name, key.address,
                 (unsigned)key.port);
@@ -71,8 +72,10 @@ static void note(struct removed *removed, const struct steering_leaver *leaver, 
         text_printf(&removed->notes,
                     "has left at once. Connections cut: %" PRIu64 ". Flows moved: %" PRIu64 ".\n",
                     leaver->connections, leaver->flows);
-    else if (!count)
+    else if (!count && leaver->is_on_standby)
         text_add_string(&removed->notes, "stays while the serving member has clients for it.\n");
+    else if (!count)
+        text_add_string(&removed->notes, "stays while any of its connections is half-closed.\n");
     else
         text_printf(&removed->notes, "stays for its %" PRIu64 " %s%s.\n", count,
                     leaver->connections ? "connection" : "flow", count == 1 ? "" : "s");

@@ -63,8 +63,7 @@ static void share_order(struct steering *steering, const struct steering_target 
 {
     const struct steering_order *order = steering_find_order(steering, to);
     const struct order_name name = target_name(to);
-    if (order && target_is_shared(to) &&
-        steering_can_hold(steering->agent, steering_typed(steering->agent), to, order))
+    if (order && target_is_shared(to) && steering_takes_order(steering->agent, to, order))
         shared_orders_adopt(steering, name.scope, name.text);
 }
 

@@ -445,6 +445,7 @@ struct steering_leaver {
     const struct lyd_node *node; /**< In the configuration before the commit. */
     bool stays;                  /**< It may have clients, and can keep them. */
     bool is_on_standby;          /**< It stays, but another member knows its clients. */
+    bool has_closing; /**< It has connections that are closed, or perhaps only half so. */
     uint64_t connections, flows;
 };
 

@@ -152,17 +152,16 @@ static bool is_of_no_use(const struct steering_verdict *verdict)
 static enum farm_place place_aside(const struct farm *farm, const struct farm_server *server,
                                    enum rank serving, bool lost)
 {
-    const bool drains =
-        server->order == STEERING_ORDER_DRAIN || server->order == STEERING_ORDER_LEAVE;
+    const bool drains = server->order == STEERING_ORDER_DRAIN;
     const bool inhibits = server->verdict.inhibit;
     if (server->order == STEERING_ORDER_DOWN || server->drained)
         return FARM_ABSENT;
+    if (server->is_removed)
+        return is_of_no_use(&server->verdict) ? FARM_ABSENT : FARM_PAUSED;
     /* A server that stops gracefully fails its checks, and still serves its connections. */
     if (has_failed(server) &&
         !(drains ? farm->quiesces || farm->keeps_drains : farm->quiesces && inhibits))
         return FARM_ABSENT;
-    if (server->is_removed)
-        return is_of_no_use(&server->verdict) ? FARM_ABSENT : FARM_PAUSED;
     const bool is_paused = has_failed(server) || !find_weight(server);
     if (server->role != FARM_REAL)
         return place_sorry(farm, server, serving, lost && is_paused);

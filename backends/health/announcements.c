@@ -33,7 +33,7 @@ static void tell(const struct announcement *it)
 {
     if (it->server) {
         emit_server_event(it->server, &it->occasion);
-        if (it->server->sorry || it->occasion.is_repeat)
+        if (it->server->sorry || it->server->is_removed || it->occasion.is_repeat)
             return;
         fifo_server(it->server, &it->occasion);
         hook_server(it->server, &it->occasion);

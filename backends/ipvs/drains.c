@@ -31,6 +31,7 @@ struct draining {
     bool is_stay;       /* it has no order that drains */
     bool moves_clients; /* UDP flows and persistent clients are moved, and not waited for */
     bool unties;        /* it needs expire_quiescent_template for that */
+    bool may_untie;     /* it wants that parameter, unless other servers' clients would move */
     bool local;  /* it runs on this node, whose sockets tell better than the master's count */
     bool serves; /* the kernel gives it new clients */
     struct drain_count count; /* in all services of its virtual server */
@@ -276,11 +277,17 @@ static struct draining describe(const struct ipvs_drains *drains, const char *na
                                 .row = *row,
                                 .is_stay = !steering_drains(&row->server.order)};
     if (draining.is_stay) {
-        draining.unties = row->server.stay == STAY_SERVING;
+        draining.may_untie = row->server.stay == STAY_SERVING;
         draining.moves_clients = row->server.stay != STAY_IDLE;
     } else {
+        /* A removed server stays with a failed check, so its clients move only if it has stopped.
+         */
+        const bool has_failed = row->server.order.leaves
+                                    ? row->server.verdict.port_is_dead
+                                    : row->server.verdict.health == STEERING_DOWN;
         draining.unties = is_in_maintenance(drains, row);
-        draining.moves_clients = draining.unties || row->server.verdict.health == STEERING_DOWN;
+        draining.moves_clients = draining.unties || has_failed;
+        draining.may_untie = row->server.order.leaves && has_failed;
     }
     return draining;
 }
@@ -324,7 +331,8 @@ static bool keeps_sticky_clients(const struct ipvs_engine *engine)
         farm_read(agent, entry->node, leaf_value(entry->node, "name"), &farm);
         who_serves(&farm);
         for (const struct farm_server *at = farm.servers; at != farm.servers + farm.count; at++)
-            if (at->role == FARM_REAL && (at->place == FARM_IDLE || at->place == FARM_PAUSED))
+            if (at->role == FARM_REAL && !at->verdict.port_is_dead &&
+                (at->place == FARM_IDLE || at->place == FARM_PAUSED))
                 return true;
     }
     return false;
@@ -332,11 +340,11 @@ static bool keeps_sticky_clients(const struct ipvs_engine *engine)
 
 /*
  * The parameter acts on a whole director. So a drain that waits for persistence forbids it, and a
- * backup uses it only if that moves nobody else.
+ * backup or a stopped server uses it only if that moves nobody else.
  */
 static bool needs_untying(const struct ipvs_drains *drains, const struct ipvs_engine *engine)
 {
-    bool for_drain = false, for_backup = false;
+    bool is_needed = false, is_wanted = false;
     for (size_t i = 0; i < drains->count; i++) {
         const struct ipvs_counted *counted = &drains->counted[i];
         const struct draining *draining = &drains->draining[counted->draining];
@@ -344,9 +352,10 @@ static bool needs_untying(const struct ipvs_drains *drains, const struct ipvs_en
             continue;
         if (counted->ties && !draining->is_stay)
             return false;
-        *(draining->is_stay ? &for_backup : &for_drain) |= draining->unties;
+        is_needed |= draining->unties;
+        is_wanted |= draining->may_untie;
     }
-    return for_drain || (for_backup && !keeps_sticky_clients(engine));
+    return is_needed || (is_wanted && !keeps_sticky_clients(engine));
 }
 
 static void on_time(uv_timer_t *timer)

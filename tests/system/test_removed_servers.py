@@ -209,6 +209,40 @@ def test_a_removed_server_may_stop_but_not_go_silent(site, removal):
     assert site.table() == {TWO: 1} and answer(held) is None
 
 
+def test_a_removed_server_with_sticky_clients_may_stop(site, tmp_path):
+    hook = f"<notify-down>/usr/bin/touch {tmp_path}/told</notify-down>"
+    site.serve('<persistence/><graceful-removal xmlns="urn:noria:yang:noria-operations"/>' +
+               health(HASTY + hook + ROLE))
+    held = site.hold()
+    host = int(held.getsockname()[0].split(".")[-1])
+    site.commit(DELETE)
+    site.one.stop()
+    wait_for(lambda: UNTIES.read_text() == "1\n", "the sticky client to be let go")
+    assert site.ask(host) == TWO and answer(held) == ONE and not (tmp_path / "told").exists()
+    held.close()
+    wait_for(lambda: UNTIES.read_text() == "0\n", "the parameter to be taken back")
+
+
+def test_a_drained_server_that_is_added_again_is_named(site):
+    site.serve()
+    site.hold()
+    run(site.daemon, f"drain web {ONE}:80")
+    site.commit(DELETE)
+    assert "will get no clients, because of its own drain" in site.commit(
+        f"set virtual-server web real-server {ONE}:80")
+
+
+def test_a_drain_counts_no_connection_of_another_port(site):
+    site.serve("", second=real(ONE, 81))
+    half_closed = site.hold()
+    with pytest.raises(ConnectionRefusedError):
+        site.connect()
+    half_closed.send(b"slow\n")
+    half_closed.shutdown(socket.SHUT_WR)
+    said = run(site.daemon, f"drain web {ONE}:81 --wait --timeout 3s")
+    assert "no client is left" in said
+
+
 def test_a_removed_leader_is_judged_by_the_check_that_it_had(site):
     site.serve(health(HASTY + "<selects-role>true</selects-role>" + ROLE))
     held = site.hold()
@@ -295,6 +329,7 @@ def test_a_half_closed_connection_gets_its_answer(site, line):
     held.send(b"slow\n")
     held.shutdown(socket.SHUT_WR)
     said = site.commit(line) if line == DELETE else run(site.daemon, line)
+    assert "half-closed" in said or line != DELETE
     assert held.makefile().read().split() == [ONE] * 6 and "cut" not in said
     wait_for(lambda: site.table() == {TWO: 1}, "the end")
 

@@ -61,6 +61,11 @@ static const struct row {
      .end = 8,
      true,
      .loss.cut = 1},
+    {"an open one explains the packets",
+     {.count = {.open = 1, .closing = 9}},
+     99,
+     .clients = 1,
+     .loss.cut = 1},
     {"sticky clients come and go", {.count.closing = 900}, 99, true, .clients = 1, .end = 1},
 
     {"the master drains", {.master = MASTER_DRAINS, .is_standby = true}, .end = NEVER},

@@ -106,7 +106,7 @@ static const struct row {
     {"even as the last", {TCP}, {{REAL, UP, LEAVES}, {REAL, DOWN}}, "p-", NOBODY, LOST},
     {"a backup", {TCP}, {{REAL, UP}, {BACKUP, UP, LEAVES}}, "1p", SERVES, MET},
     {"it refuses", {TCP}, {{REAL, DOWN_BY(STEERING_REFUSED), LEAVES}}, "p", NOBODY, LOST},
-    {"with UDP, too", {UDP}, {{REAL, DOWN_BY(STEERING_REFUSED), LEAVES}}, "-", NOBODY, LOST},
+    {"with UDP, too", {UDP}, {{REAL, DOWN_BY(STEERING_REFUSED), LEAVES}}, "p", NOBODY, LOST},
     {"it answers wrongly",
      {TCP},
      {{REAL, DOWN_BY(STEERING_WRONG_ANSWER), LEAVES}},

@@ -69,8 +69,8 @@ static void count_states(struct ipvs_counted *first, size_t count)
         if (is_whole && needs_states(&first[i])) {
             first[i].count.half_closed = found[i].half_closed;
             first[i].count.closing = found[i].closing;
-        } else if (first[i].count.flows || first[i].count.open) {
-            first[i].count.closing = 0; /* The flows or the connections explain the packets. */
+        } else if (first[i].count.flows) {
+            first[i].count.closing = 0; /* The flows explain the packets. */
         }
 }
 

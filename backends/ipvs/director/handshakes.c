@@ -36,7 +36,8 @@ static bool belongs(const struct ipvs_connection *connection, const struct ipvs_
         return false;
     if (!service->mark)
         return is_at(virtual, service->family, service->address) &&
-               (!service->port || service->port == virtual->port);
+               (!service->port || (service->port == virtual->port &&
+                                   wanted->destination.port == connection->real.port));
     struct ipvs_service_id own = {
         .family = virtual->family, .protocol = IPPROTO_TCP, .port = virtual->port};
     memcpy(own.address, virtual->address, sizeof own.address);

@@ -26,6 +26,7 @@ static void judge_in(const struct ipvs_engine *engine, const struct ipvs_service
         return;
     leaver->connections += held->active;
     leaver->flows += ipvs_count_flows(&service->id, held);
+    leaver->has_closing |= held->inactive > 0;
     /* In a group, the clients may be another member's. */
     leaver->stays |= (setting || ipvs_weight_0_suffices(engine, service)) &&
                      (held->active || held->inactive || progress_has_company(steering) ||

@@ -27,8 +27,8 @@ static uint64_t count_half_closed(const struct drain_look *look, struct drain_me
     const uint64_t pause = look->now - memory->passed;
     if (count->half_closed && pause < HALF_CLOSED_PAUSE)
         return count->half_closed;
-    /* The short connections of sticky clients explain the packets, and would never end. */
-    return count->closing && pause < CLOSING_PAUSE && !has_new_clients;
+    /* Open connections explain the packets, and so do the short ones of sticky clients. */
+    return count->closing && !count->open && pause < CLOSING_PAUSE && !has_new_clients;
 }
 
 static bool is_empty(const struct drain_look *look, struct drain_memory *memory, uint64_t clients)
