@@ -44,12 +44,7 @@ class Member(Daemon):
         self.addresses = [f"{network}.{number}" for network in NETWORKS[:links]]
         self.address = self.addresses[0]
         self.node = Host(self.name)
-        holder = self.node.holder.pid
-        switch.ip(*(line for link in range(links) for line in (
-            f"link add {self.port(link)} type veth peer name eth{link} netns {holder}",
-            f"link set {self.port(link)} master switch{link} up")))
-        self.node.ip("link set lo up", *(line for link in range(links) for line in (
-            f"address add {self.addresses[link]}/24 dev eth{link}", f"link set eth{link} up")))
+        self.plug_in()
         timeout = f"<failure-timeout>{failure_timeout}</failure-timeout>" if failure_timeout else ""
         folder.mkdir()
         super().__init__(folder, null=null, prefix=self.node.prefix, configuration=f"""
@@ -57,6 +52,15 @@ class Member(Daemon):
   <listen><name>all</name><address>0.0.0.0</address><port>830</port></listen>
 </netconf-server>
 <device-group xmlns="{GROUP}">{timeout}</device-group>{configuration}""")
+
+    def plug_in(self):
+        """Give the node its links to the switch, and its addresses."""
+        holder, links = self.node.holder.pid, range(len(self.addresses))
+        self.switch.ip(*(line for link in links for line in (
+            f"link add {self.port(link)} type veth peer name eth{link} netns {holder}",
+            f"link set {self.port(link)} master switch{link} up")))
+        self.node.ip("link set lo up", *(line for link in links for line in (
+            f"address add {self.addresses[link]}/24 dev eth{link}", f"link set eth{link} up")))
 
     def port(self, link):
         return f"port{link}-{self.number}"
