@@ -28,7 +28,10 @@ LAWS = {
 Breach = collections.namedtuple("Breach", "law service text")
 
 PATIENCE = 30  # seconds for the agents to follow a step
-NEW_CLIENTS, KNOCKS, REGULARS = 8, 16, 4  # of a virtual server
+NEW_CLIENTS, KNOCKS, REGULARS = 8, 100, 4  # of a virtual server
+# The kernel's mh fills its slots in the order in which the servers were added. That changes the
+# choice for about one client in a thousand. A server that only one member has changes it for many.
+UNLIKE = 2
 LIFETIME = 200  # A drain or a removal cuts after 300 seconds, so the clients hang up before.
 
 
@@ -183,9 +186,10 @@ def judge_choices(site):
         choices.append(member.read_connections())
     for service, sources in knocks.items():
         pairs = [tuple(each.get(source) for each in choices) for source in sources]
-        if unlike := [pair for pair in pairs if pair[0] != pair[1] or not pair[0]]:
+        unlike = [pair for pair in pairs if pair[0] != pair[1] or not pair[0]]
+        if len(unlike) > UNLIKE:
             yield Breach("choice", service.name, f"for {len(unlike)} of {KNOCKS} clients, the "
-                                                 f"standby and the master choose {unlike}")
+                                                 f"standby and the master choose {set(unlike)}")
 
 
 # -- What the clients get --------------------------------------------------------------------------
@@ -292,5 +296,7 @@ def judge(site):
     found = wait_for_laws(lambda: [*judge_shown(site), *judge_tables(site)])
     patience = 3 if found else PATIENCE  # A play that has failed need not wait again.
     found += wait_for_laws(lambda: judge_answers(site), patience)
-    found += wait_for_laws(lambda: judge_choices(site), patience)
+    # Each try has other clients, so many tries would hide a fault.
+    if list(judge_choices(site)):
+        found += judge_choices(site)
     return found + list(judge_connections(site))
