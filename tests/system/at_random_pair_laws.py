@@ -20,7 +20,7 @@ LAWS = {
     "leaves": "a server that stays only for its clients leaves after the last one",
     "drain": "a drain ends exactly when no client is left, and counts what it cuts or moves",
     "new": "new clients reach the servers that should serve, and no other",
-    "sticky": "sticky clients leave the backups, and the status tells of UDP senders that have not",
+    "sticky": "sticky clients and UDP senders leave the backups, and until then the status tells",
     "status": "the status is critical exactly while no server that passes its checks serves",
     "role": "with selects-role, exactly the servers that do not answer are down",
     "reply": "each order succeeds",
@@ -205,6 +205,21 @@ def find_lawful_answers(service):
     return lawful
 
 
+def spares_sticky_clients(site):
+    """The kernel can only untie the sticky clients of all servers with weight 0 at once."""
+    table = site.master.read_table()
+    return any(table[service.port].get(one.host) == 0
+               for service in site.services if service.is_sticky for one in service.reals)
+
+
+def judge_told(site, service, clients):
+    """Where a move would cost sessions, it may take the time of a drain. The status says so."""
+    verdict = Verdict(site.find_session(site.master))
+    if not any(f"[name='{service.name}']" in (each.resource or "") and "backup" in each.text.lower()
+               for each in verdict.conditions):
+        yield Breach("sticky", service.name, f"a backup keeps {clients}; the status is {verdict}")
+
+
 def judge_returning(site, service, lawful):
     """A sticky client may return to a server that gets no new clients, but not to a backup."""
     for source, former in service.regulars.items():
@@ -213,22 +228,20 @@ def judge_returning(site, service, lawful):
         if answer in lawful:
             service.regulars[source] = answer
         elif service.is_waiting_backup(one) and answer == former:
-            if not service.is_udp:
+            if not (service.is_udp or spares_sticky_clients(site)):
                 yield Breach("sticky", service.name, f"{source} still gets the backup {answer}")
+            else:
+                yield from judge_told(site, service, source)
         elif service.find_fate(one) == LOST or answer != (former if one.life == UP else RESET) or (
                 one.life != UP and not one.is_removed()):
             yield Breach("new", service.name, f"{source} returns, and gets {answer} after {one}")
 
 
 def judge_senders(site, service):
-    """UDP senders leave the backups within the time of a drain. The status tells until then."""
     for one in filter(service.is_waiting_backup, service.backups if service.is_udp else ()):
         service.hang_up(each for each in service.find_held(one) if each.ask(2) != one.host)
         if flows := service.find_held(one):
-            verdict = Verdict(site.find_session(site.master))
-            if not any(service.name in f"{each.resource} {each.text}" and "backup" in each.text
-                       for each in verdict.conditions):
-                yield Breach("sticky", service.name, f"{flows} stay, and the status is {verdict}")
+            yield from judge_told(site, service, flows)
 
 
 def judge_answers(site):

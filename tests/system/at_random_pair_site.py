@@ -190,9 +190,7 @@ class Site(contextlib.ExitStack):
         self.edits.append(f"set {service.find_path(one)} weight {weight}")
 
     def remove(self, service, one, setting):
-        """A deletion discards the server's order."""
         path, one.setting = service.find_path(one), setting
-        one.order = "" if setting == DELETED else one.order
         self.edits.append(f"delete {path}" if setting == DELETED else f"set {path} enabled false")
 
     def add(self, service, one):
