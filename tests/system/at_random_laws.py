@@ -2,8 +2,9 @@
 
 Only the law 'list' computes who should serve, from the list of at_random_orders.py. An answer is
 real if it comes from a real server or a backup pool.
-The agent cannot tell a wrong check from a dead server. So a dead server that min-servers keeps may
-fail its clients, and a backup that fails its check is only a last resort, even if it answers.
+The checks ask at another port, so the agent cannot tell a wrong check from a dead server. So a dead
+server that min-servers keeps may fail its clients, and a backup that fails its check is only a last
+resort, even if it answers.
 """
 
 import collections
@@ -14,12 +15,14 @@ from at_random_orders import REAL, SORRY
 from at_random_site import FOREIGN, TEAM
 
 LAWS = {
-    "status": "the status is critical exactly when new clients get no real answer",
+    "status": "the status is critical exactly when no server that passes gives a real answer",
     "warning": "a lost quorum is at least a warning",
-    "floor": "the alarm failed-servers-serve warns exactly while failed real servers serve",
+    "floor": "the alarm failed-servers-serve is raised exactly while failed real servers serve",
     "role": "with selects-role, only a lost quorum or a dead sorry page is a fault",
     "all": "if one new client gets a real answer, all clients do",
     "out": "a deleted, disabled or drained server gets no new client",
+    "row": "the state shows a deleted or disabled server while it has clients",
+    "sticky": "returning clients leave the backups when the real servers serve",
     "list": "a server gets new clients exactly as the operators' list says",
     "owner": "the order in force on a server is on that list, with its owner",
     "checks": "the agent shows which servers pass their checks",
@@ -146,7 +149,10 @@ class Observer:
         faults = {each.kind.split(":")[-1] for each in own if each.status != "well"}
         text = (f"new clients get {self.answers}; kept are {shown.kept}; the conditions are "
                 f"{[(each.status, each.kind, each.text) for each in own]}")
-        if ("critical" in statuses) == self.is_served() and not self.keeps_dead(shown):
+        is_critical = "critical" in statuses
+        only_kept = bool(shown.kept) and all(host in shown.kept for host, _ in self.find_shares())
+        if (not is_critical if only_kept
+                else is_critical == self.is_served() and not self.keeps_dead(shown)):
             yield self.breach("status", text)
         elif shown.is_quorum_lost and not statuses & {"warning", "critical"}:
             yield self.breach("warning", text)
@@ -180,6 +186,8 @@ class Observer:
             yield self.breach("out", f"{text}; the orders are {shown.orders}")
         elif self.is_served() and not self.are_real(answers, shown):
             yield self.breach("all", text)
+        elif not shown.is_quorum_lost and set(regulars) - {None, *self.service.find_hosts(REAL)}:
+            yield self.breach("sticky", text)
 
     def find_shares(self):
         """
@@ -241,11 +249,18 @@ class Observer:
         """A drain moves UDP flows. Only min-servers keeps a failed server's plain TCP clients."""
         views = list(itertools.product((self.before, self.shown), ((REAL, host), (SORRY, host))))
         drains = any(key in each.orders and each.orders[key].kind == "drain" for each, key in views)
+        # A removed server that refuses its checks may be stopping gracefully.
+        was_removed = host in self.before.removed and host in self.shown.removed
         has_failed = (any(each.states.get(key) == "down" for each, key in views)
-                      and host not in self.shown.kept)
+                      and host not in self.shown.kept and not was_removed)
         if self.service.protocol == "udp":
             return drains or has_failed
         return has_failed and (not self.service.settings.floor or self.service.protocol == "sticky")
+
+    def has_lost_role(self, host):
+        """With a check that only connects, each failure of a removed server is another role."""
+        return (self.service.settings.selects_role and host in self.service.rejecting
+                and host not in self.service.find_hosts(REAL, SORRY))
 
     def is_displaced(self, host):
         """
@@ -263,9 +278,11 @@ class Observer:
         """A UDP flow breaks when another server gets it. `displaced` counts the exceptions."""
         for host, connection in list(self.held.items()):
             if (answer := connection.ask()) == host:
+                if host not in {*self.service.find_hosts(REAL, SORRY), *self.shown.removed}:
+                    yield self.breach("row", f"{host} has a client, and no row")
                 continue
             self.held.pop(host).close()
-            if (host in self.step.cuts or self.may_lose_clients(host)
+            if (host in self.step.cuts or self.may_lose_clients(host) or self.has_lost_role(host)
                     or time.monotonic() > connection.opened + 2 * LIFETIME):
                 continue
             if self.is_displaced(host):

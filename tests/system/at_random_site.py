@@ -43,7 +43,8 @@ TIMERS = ("<delay-loop>0.4</delay-loop><timeout>20</timeout><retry>1</retry>"
           "<slow-start>1</slow-start>")
 
 SHOWN_SERVER = (f'<address/><health xmlns="{HEALTH}"><status><state/><exception/></status></health>'
-                f'<order xmlns="{OPERATIONS}"><kind/><owner/><since/><drained/></order>')
+                f'<order xmlns="{OPERATIONS}"><kind/><owner/><since/><drained/></order>'
+                f'<removal xmlns="{OPERATIONS}"><cause/></removal>')
 SHOWN = ('<filter type="subtree">' + servers(
     f'<virtual-server><name/><health xmlns="{HEALTH}"><status><quorum-state/></status></health>'
     f"<real-server>{SHOWN_SERVER}</real-server><sorry-server>{SHOWN_SERVER}</sorry-server>"
@@ -51,7 +52,8 @@ SHOWN = ('<filter type="subtree">' + servers(
 
 # What the agent shows of a virtual server. `states` and `orders` are by (role, host).
 # `kept` are the hosts that min-servers keeps in service, and `drained` those whose drain has ended.
-Shown = collections.namedtuple("Shown", "is_quorum_lost states orders kept drained")
+# Only `removed` tells of deleted servers: it has the hosts that stay for their clients.
+Shown = collections.namedtuple("Shown", "is_quorum_lost states orders kept drained removed")
 Order = collections.namedtuple("Order", "kind owner since")
 
 
@@ -240,8 +242,9 @@ class Site:
         data = ElementTree.fromstring(f"<x>{self.session.data('get', SHOWN)}</x>")
         found = {}
         for virtual in data.iterfind("{*}virtual-servers/{*}virtual-server"):
-            rows = {(role, row.findtext("{*}address")): row for role in (REAL, SORRY)
-                    for row in virtual.iterfind(f"{{*}}{role}-server")}
+            listed = [((role, row.findtext("{*}address")), row, row.findtext("{*}removal/{*}cause"))
+                      for role in (REAL, SORRY) for row in virtual.iterfind(f"{{*}}{role}-server")]
+            rows = {key: row for key, row, cause in listed if cause != "deleted"}
             found[virtual.findtext("{*}name")] = Shown(
                 virtual.findtext("{*}health/{*}status/{*}quorum-state") == "lost",
                 {key: row.findtext("{*}health/{*}status/{*}state") for key, row in rows.items()},
@@ -251,5 +254,6 @@ class Site:
                 {host for (_, host), row in rows.items()
                  if row.findtext("{*}health/{*}status/{*}exception") == "kept"},
                 {host for (_, host), row in rows.items()
-                 if row.findtext("{*}order/{*}drained") == "true"})
+                 if row.findtext("{*}order/{*}drained") == "true"},
+                {host for (_, host), _, cause in listed if cause})
         return found
