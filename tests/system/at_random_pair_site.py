@@ -118,7 +118,7 @@ class Service:
 
 
 def read_row(row):
-    return Row(row.findtext("{*}enabled") != "false", row.findtext("{*}removal/{*}cause"),
+    return Row(row.findtext("{*}enabled") != "false", row.findtext("{*}removal"),
                row.findtext(f"{{{HEALTH}}}health/{{*}}status/{{*}}state"),
                row.findtext("{*}order/{*}kind"), row.findtext("{*}order/{*}drained") == "true")
 
@@ -220,11 +220,15 @@ class Site(contextlib.ExitStack):
     # -- The directors -----------------------------------------------------------------------------
 
     def wait_for_roles(self):
-        """Until only the master has the addresses, and each running member is ready."""
+        """Until only the master has the addresses, and the members are ready."""
         wait_for(lambda: all(member.holds(address) == (member is self.master)
                              for member in self.running for address in (ADDRESS, GATEWAY)),
                  f"{self.master.name} to be the only master", pause=0.3)
-        for member in self.running:
+        self.wait_until_ready()
+
+    def wait_until_ready(self):
+        """Alpha is not ready while it has handed over."""
+        for member in self.running if self.master is self.members[0] else [self.master]:
             member.wait_until("ready", seen_by=self.master)
 
     def wait_for_copies(self):

@@ -202,8 +202,7 @@ def end_outages(site):
     for service in failed:
         for one in service.reals:
             site.set_life(one, UP)
-    for member in site.running if failed else ():
-        member.wait_until("ready", seen_by=site.master)
+    site.wait_until_ready()
     return failed
 
 

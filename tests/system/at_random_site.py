@@ -44,7 +44,7 @@ TIMERS = ("<delay-loop>0.4</delay-loop><timeout>20</timeout><retry>1</retry>"
 
 SHOWN_SERVER = (f'<address/><health xmlns="{HEALTH}"><status><state/><exception/></status></health>'
                 f'<order xmlns="{OPERATIONS}"><kind/><owner/><since/><drained/></order>'
-                f'<removal xmlns="{OPERATIONS}"><cause/></removal>')
+                "<removal/>")
 SHOWN = ('<filter type="subtree">' + servers(
     f'<virtual-server><name/><health xmlns="{HEALTH}"><status><quorum-state/></status></health>'
     f"<real-server>{SHOWN_SERVER}</real-server><sorry-server>{SHOWN_SERVER}</sorry-server>"
@@ -242,7 +242,7 @@ class Site:
         data = ElementTree.fromstring(f"<x>{self.session.data('get', SHOWN)}</x>")
         found = {}
         for virtual in data.iterfind("{*}virtual-servers/{*}virtual-server"):
-            listed = [((role, row.findtext("{*}address")), row, row.findtext("{*}removal/{*}cause"))
+            listed = [((role, row.findtext("{*}address")), row, row.findtext("{*}removal"))
                       for role in (REAL, SORRY) for row in virtual.iterfind(f"{{*}}{role}-server")]
             rows = {key: row for key, row, cause in listed if cause != "deleted"}
             found[virtual.findtext("{*}name")] = Shown(
