@@ -22,7 +22,7 @@ LAWS = {
     "all": "if one new client gets a real answer, all clients do",
     "out": "a deleted, disabled or drained server gets no new client",
     "row": "the state shows a deleted or disabled server while it has clients",
-    "sticky": "returning clients leave the backups when the real servers serve",
+    "sticky": "returning clients leave the backups with the quorum, and until then the status tells",
     "list": "a server gets new clients exactly as the operators' list says",
     "owner": "the order in force on a server is on that list, with its owner",
     "checks": "the agent shows which servers pass their checks",
@@ -140,10 +140,12 @@ class Observer:
             if entry.enabled and self.service.is_checked(role) and found != state:
                 yield self.breach("checks", f"{role} server {host} is {state}, not {found}")
 
+    def find_conditions(self, verdict):
+        return [each for each in verdict.conditions
+                if f"virtual-server[name='{self.service.name}']" in (each.resource or "")]
+
     def judge_status(self, verdict):
-        shown, settings = self.shown, self.service.settings
-        own = [each for each in verdict.conditions
-               if f"virtual-server[name='{self.service.name}']" in (each.resource or "")]
+        shown, settings, own = self.shown, self.service.settings, self.find_conditions(verdict)
         statuses = {each.status for each in own}
         kinds = {each.kind.split(":")[-1] for each in own}
         faults = {each.kind.split(":")[-1] for each in own if each.status != "well"}
@@ -175,7 +177,8 @@ class Observer:
             if self.service.protocol == "udp" and now >= began + limit:
                 yield self.breach("flows", f"{host} still drains by {order}")
 
-    def judge_answers(self):
+    def judge_answers(self, verdict, may_wait):
+        """`may_wait`: the kernel could only untie sticky clients together with others."""
         shown, regulars = self.shown, self.ask_regulars()
         answers = self.answers + regulars
         text = f"new clients get {self.answers}, and returning ones {regulars}"
@@ -187,7 +190,9 @@ class Observer:
         elif self.is_served() and not self.are_real(answers, shown):
             yield self.breach("all", text)
         elif not shown.is_quorum_lost and set(regulars) - {None, *self.service.find_hosts(REAL)}:
-            yield self.breach("sticky", text)
+            is_told = any("backup" in each.text.lower() for each in self.find_conditions(verdict))
+            if not (may_wait and is_told):
+                yield self.breach("sticky", f"{text}; {may_wait=}, {is_told=}")
 
     def find_shares(self):
         """
@@ -208,6 +213,7 @@ class Observer:
     def judge_list(self, weights, may_start_slowly):
         """A few clients reach each server only by round robin, so the kernel's table counts too."""
         service, orders, shares = self.service, self.site.orders, self.find_shares()
+        weights = {key: weight for key, weight in weights.items() if weight}
         hosts = {host for host, _ in shares if self.site.is_running(service, host)}
         answers = set(self.answers) - {None}
         is_scaled = may_start_slowly and max(weights.values(), default=0) > HEAVIEST
@@ -250,7 +256,7 @@ class Observer:
         views = list(itertools.product((self.before, self.shown), ((REAL, host), (SORRY, host))))
         drains = any(key in each.orders and each.orders[key].kind == "drain" for each, key in views)
         # A removed server that refuses its checks may be stopping gracefully.
-        was_removed = host in self.before.removed and host in self.shown.removed
+        was_removed = host in self.before.removed.difference(self.service.find_hosts(REAL, SORRY))
         has_failed = (any(each.states.get(key) == "down" for each, key in views)
                       and host not in self.shown.kept and not was_removed)
         if self.service.protocol == "udp":

@@ -226,14 +226,14 @@ class Site:
             f'<{rpc} xmlns="{OPERATIONS}"><{leaf}>{name}</{leaf}>{content}</{rpc}>')
 
     def read_kernel(self):
-        """By the port of each virtual server, the weights other than 0 by (host, port)."""
+        """By the port of each virtual server, the weights by (host, port)."""
         found, weights = {}, {}
         table = pathlib.Path(f"/proc/{self.daemon.process.pid}/net/ip_vs").read_text("ascii")
         for kind, where, *more in map(str.split, table.splitlines()[3:]):
             address, port = (int(each, 16) for each in where.split(":"))
             if kind != "->":
                 weights = found[port] = {}
-            elif int(more[1]):
+            else:
                 weights[str(ipaddress.ip_address(address)), port] = int(more[1])
         return found
 

@@ -17,6 +17,7 @@ import pytest
 
 from at_random_laws import LAWS, UDP_DRAIN, Breach, Observer
 from at_random_network import DIRECTOR, NAMESPACES, Servers, connect_namespaces
+from at_random_orders import REAL
 from at_random_site import HOSTS, Site
 from at_random_steps import NODE_STEPS, SERVICE_STEPS, Step, take_step
 from netconf import RpcError, wait_for
@@ -61,9 +62,13 @@ class Play:
                      for each in (*observer.judge_checks(), *observer.judge_drains(drain_limit))]:
             return found
         verdict, weights = Verdict(self.site.session), self.site.read_kernel()
+        # A real server with weight 0 keeps its sticky clients.
+        keeps_ties = any(not weight and (REAL, host) in service.candidates
+                         for service in self.site.services if service.protocol == "sticky"
+                         for (host, _), weight in weights.get(service.port, {}).items())
         for observer in observers:
             observer.look()
-            found += [*observer.judge_status(verdict), *observer.judge_answers(),
+            found += [*observer.judge_status(verdict), *observer.judge_answers(verdict, keeps_ties),
                       *observer.judge_list(weights.get(observer.service.port, {}), not is_last)]
         # The laws have matched the conditions of each virtual server with its answers.
         is_critical = any(each.status == "critical" and "virtual-server[" in (each.resource or "")
