@@ -4,7 +4,7 @@ import collections
 import re
 import time
 
-from at_random_pair_network import FLOW, HALF_CLOSED, OFF, RESET, SILENT, STOPPING, UP, WRONG
+from at_random_pair_network import FLOW, HALF_CLOSED, IDLE, OFF, RESET, SILENT, STOPPING, UP, WRONG
 from at_random_pair_site import DELETED, KEPT, LOST, OPEN
 from netconf import RpcError, wait_for
 from verdict import Verdict
@@ -14,7 +14,7 @@ LAWS = {
     "choice": "both members choose the same server for a client",
     "checks": "each server has its checks, also a removed one that has clients",
     "row": "the state shows a removed server that has clients, and the configuration does not",
-    "commit": "a commit names each removed server that stays",
+    "commit": "a commit names each removed server that stays, with its connections",
     "connection": "a server keeps its connections, unless a rule ends them",
     "cut": "a removed server that is off or has another role loses its clients, as by force-down",
     "leaves": "a server that stays only for its clients leaves after the last one",
@@ -111,8 +111,9 @@ def judge_row(service, one, row, is_configured):
 
 
 def judge_status(service, verdict):
-    own = [each for each in verdict.conditions
-           if f"virtual-server[name='{service.name}']" in (each.resource or "")]
+    """Nobody answers the knocks of judge_choices(), so a new master may raise no-replies."""
+    own = [each for each in verdict.conditions if each.kind != "no-replies"
+           and f"virtual-server[name='{service.name}']" in (each.resource or "")]
     text = f"the conditions are {[(each.status, each.kind, each.text) for each in own]}"
     if any(each.status == "critical" for each in own) == bool(service.find_serving()):
         yield "status", text
@@ -138,14 +139,18 @@ def judge_shown(site):
                 yield Breach(law, service.name, f"on {member.name}, {text}")
 
 
-def judge_commit(site, said, removed):
-    """`removed` has the pairs of a virtual server and a server."""
+def judge_commit(said, removed, known):
+    """
+    `removed` has the pairs of a virtual server and a server. `known` are the connections in the
+    table of the member that commits: a standby lacks those of the last seconds.
+    """
     for service, one in removed:
-        if any(each.kind != HALF_CLOSED for each in service.find_held(one)) and (
-                service.find_fate(one) == KEPT
-                and not re.search(rf"{re.escape(one.host)}\b.*connection|"
-                                  rf"connection.*{re.escape(one.host)}\b", said)):
-            yield Breach("commit", service.name, f"{one.host} stays, and the commit says {said!r}")
+        if not (held := service.find_held(one)) or service.find_fate(one) != KEPT:
+            continue
+        has_count = any(each.kind == IDLE and each.source in known for each in held)
+        wanted = f"{re.escape(one.host)} .*stays" + r".* \d+ connection" * has_count
+        if not re.search(wanted, said):
+            yield Breach("commit", service.name, f"{held} stay, and the commit says {said!r}")
 
 
 # -- The tables ------------------------------------------------------------------------------------

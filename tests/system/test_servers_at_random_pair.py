@@ -50,7 +50,8 @@ class Play:
                 self.history.append((number, service.name, text))
             except RpcError as error:
                 found.append(Breach("reply", service.name, str(error)))
-        found += judge_commit(self.site, self.site.commit(now.member), now.removed)
+        known = now.member.read_connections()
+        found += judge_commit(self.site.commit(now.member), now.removed, known)
         return found + [breach for wait in now.waits for breach in wait]
 
     def step_directors(self, number):
