@@ -76,7 +76,7 @@ class Play:
                                               in self.history if name in ("", breach.service))])
 
 
-@pytest.mark.parametrize("seed", os.environ.get("NORIA_SEED", "1").split(","))
+@pytest.mark.parametrize("seed", os.environ.get("NORIA_SEED", "2").split(","))
 def test_servers_at_random_on_a_pair(tmp_path, seed):
     with Site(tmp_path, KINDS) as site:
         began = time.monotonic()

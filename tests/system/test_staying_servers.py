@@ -87,3 +87,17 @@ def test_staying_servers_outlast_the_master_after_a_boot_of_the_standby(site):
     check_laws(site)
     site.boot(alpha)
     check_end(site, hosts)
+
+
+def test_staying_servers_include_a_backup_with_only_a_half_closed_client(tmp_path):
+    with Site(tmp_path, ("pool", "sticky")) as site:
+        site.start()
+        reals = [one for service in site.services for one in service.reals]
+        for one in reals:
+            site.set_life(one, STOPPING)
+        check_laws(site)
+        for service in site.services:
+            hold(site, service, service.backups[0], is_half_closed=True)
+        for one in reals:
+            site.set_life(one, UP)
+        check_laws(site)
