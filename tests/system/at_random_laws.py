@@ -22,7 +22,7 @@ LAWS = {
     "all": "if one new client gets a real answer, all clients do",
     "out": "a deleted, disabled or drained server gets no new client",
     "row": "the state shows a deleted or disabled server while it has clients",
-    "sticky": "returning clients leave the backups with the quorum, and until then the status tells",
+    "sticky": "with the quorum, returning clients leave the backups, or the status tells",
     "list": "a server gets new clients exactly as the operators' list says",
     "owner": "the order in force on a server is on that list, with its owner",
     "checks": "the agent shows which servers pass their checks",
