@@ -77,8 +77,7 @@ struct goal {
 static struct goal find_goal(const struct loads *loads, uint32_t weight, unsigned step)
 {
     const double load = loads->of[step];
-    const bool is_early = step <= EARLY_STEPS && load <= EARLY_LOAD;
-    const double law = !step ? loads->most : is_early ? EARLY_LOAD : 1;
+    const double law = !step ? loads->most : step <= EARLY_STEPS ? EARLY_LOAD : 1;
     return (struct goal){weight / loads->total, load, fmax(law, load * (1 + TOLERANCE / 2)), step};
 }
 
