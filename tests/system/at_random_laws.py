@@ -9,6 +9,7 @@ resort, even if it answers.
 
 import collections
 import itertools
+import math
 import time
 
 from at_random_orders import REAL, SORRY
@@ -40,7 +41,13 @@ Breach = collections.namedtuple("Breach", "law service text")
 LIFETIME = 150
 HANGS_UP = 0.15  # the share of the connections that end in a round, so that some drains end
 UDP_DRAIN = 10  # seconds after which the rounds stop until a drain has ended
-HEAVIEST = 3  # Only a slow start makes the kernel's weights larger.
+HEAVIEST = 3  # Only a slow start makes the kernel's weights larger. Its last ones are not.
+
+
+def reduce(weights):
+    """The stand-in for a slow start's scheduler gives the same shares by the smallest weights."""
+    divisor = math.gcd(*weights.values()) or 1
+    return {key: weight // divisor for key, weight in weights.items()}
 
 
 class Observer:
@@ -219,7 +226,8 @@ class Observer:
         is_scaled = may_start_slowly and max(weights.values(), default=0) > HEAVIEST
         covering = {key: orders.find_covering(service, key) for key in service.settings.entries}
         if (not (answers == hosts if service.settings.scheduler == "rr" else answers <= hosts)
-                or not (weights.keys() == shares.keys() if is_scaled else weights == shares)):
+                or not (weights.keys() == shares.keys() if is_scaled
+                        else reduce(weights) == reduce(shares))):
             yield self.breach("list", f"new clients get {self.answers} by the weights {weights}, "
                                       f"and not by {shares}; the list has {covering}")
         for key, order in self.shown.orders.items():

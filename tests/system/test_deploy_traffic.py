@@ -116,6 +116,8 @@ def test_a_slow_start_begins_when_a_server_enters_service(site, scheduler, enter
     assert answers[COLD] <= 4 and answers[COLD] + answers[WARM] == 60
     assert "slow start" in site.run("servers web")
     site.restart()
+    assert read_kernel() == ("wrr", EVEN) and site.count_answers(10)[COLD] == 5
+    site.run("delete virtual-server web health slow-start", "commit")
     wait_for_kernel(scheduler, EVEN)
     wait_until_well(site.session)
 

@@ -5,14 +5,18 @@
 
 #include "agent/core/agent.h"
 #include "agent/datastore/lookup.h"
+#include "agent/group/group.h"
+#include "agent/readiness/notes.h"
 #include "agent/steering/slow_start.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/steered.h"
 #include "base/hash_table.h"
 
+constexpr char SERVERS[] = "/noria-virtual-server:virtual-servers/virtual-server";
 constexpr char STAND_IN[] = "wrr";
 constexpr uint64_t TICK_MS = 2000;
 constexpr uint64_t LEVELLING_MS = 5 * 60 * 1000; /* The kernel counts closed connections for 2. */
+constexpr uint64_t JOINING_MS = 60 * 1000; /* So long after its start, a member takes ramps over. */
 constexpr double LEVEL = 4; /* So many clients in a row may go to one server after the stand-in. */
 
 /* What a real server shows in place of the kernel's weight. */
@@ -29,6 +33,8 @@ struct ramp {
     size_t count;
     uint64_t carriers; /* See slow_start_weigh(). */
     uint64_t cold_at;  /* When a server was last seen in its slow start, by uv_now(). */
+    bool has_cold;     /* This member has seen a server in its slow start. */
+    bool is_own;       /* The other members have a note of that. */
     bool is_needed;    /* Since the last tick. */
     bool is_over;      /* It stays for one more tick, since the kernel's weights follow later. */
 };
@@ -36,7 +42,8 @@ struct ramp {
 struct ipvs_ramps {
     struct ipvs_directors *directors;
     uv_thread_t core;
-    uv_timer_t timer; /* Runs while the table has a ramp. */
+    uint64_t started; /* By uv_now(). */
+    uv_timer_t timer; /* Runs while the table has a ramp, and while the agent may join one. */
     uv_mutex_t lock;  /* Guards the table and its ramps. */
     struct hash_table table;
 };
@@ -50,6 +57,63 @@ bool ipvs_ramp_works_with(const char *scheduler)
     return false;
 }
 
+/* The name of a note has a space, so it is no service's name. The caller frees it. */
+static char *name_note(const char *name)
+{
+    return xformat("ramp %s", name);
+}
+
+static void tell_members(const struct ipvs_ramps *ramps, struct ramp *ramp, bool is_own)
+{
+    if (ramp->is_own == is_own)
+        return;
+    AUTO_FREE char *note = name_note(ramp->name);
+    ramp->is_own = is_own;
+    readiness_set_note(ramps->directors->backend->agent, SERVICE_ADDRESS, note, is_own);
+}
+
+static void on_tick(uv_timer_t *timer);
+
+/* Begin a ramp, or go on with one. */
+static struct ramp *prolong(struct ipvs_ramps *ramps, const char *name)
+{
+    struct ramp *ramp = hash_table_find_text(&ramps->table, name);
+    if (!uv_is_active((uv_handle_t *)&ramps->timer))
+        uv_timer_start(&ramps->timer, on_tick, TICK_MS, TICK_MS);
+    if (!ramp) {
+        ramp = xcalloc(1, sizeof *ramp);
+        ramp->name = xstrdup(name);
+        hash_table_add_text(&ramps->table, &ramp->link, ramp->name);
+    }
+    ramp->cold_at = uv_now(ramps->timer.loop);
+    ramp->is_needed = true;
+    ramp->is_over = false;
+    return ramp;
+}
+
+/*
+ * A member that has just started does not know which servers are cold. It uses the stand-in as long
+ * as another member does, so that a failover gives no server all new clients.
+ */
+static void follow_members(struct ipvs_ramps *ramps, bool is_joining)
+{
+    const struct agent *agent = ramps->directors->backend->agent;
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = agent->group ? group_members(agent->group, members) : 0;
+    if (count < 2)
+        return;
+    EACH_ENTRY(agent->schema, ramps->directors->running, SERVERS, entry) {
+        const char *name = leaf_value(entry->node, "name");
+        const struct ramp *ramp = hash_table_find_text(&ramps->table, name);
+        if (ramp ? ramp->is_own : !is_joining || !leaf_number(entry->node, "health/slow-start"))
+            continue;
+        AUTO_FREE char *note = name_note(name);
+        for (size_t i = 0; i < count; i++)
+            if (readiness_member_note(agent, members[i].name, SERVICE_ADDRESS, note))
+                prolong(ramps, name);
+    }
+}
+
 static void remove_ramp(struct ipvs_ramps *ramps, struct ramp *ramp)
 {
     hash_table_remove(&ramps->table, &ramp->link);
@@ -61,7 +125,9 @@ static void remove_ramp(struct ipvs_ramps *ramps, struct ramp *ramp)
 static void on_tick(uv_timer_t *timer)
 {
     struct ipvs_ramps *ramps = timer->data;
+    const bool is_joining = uv_now(timer->loop) - ramps->started < JOINING_MS;
     uv_mutex_lock(&ramps->lock);
+    follow_members(ramps, is_joining);
     for (struct ramp *ramp = hash_table_next(&ramps->table, nullptr), *next; ramp; ramp = next) {
         next = hash_table_next(&ramps->table, ramp);
         if (ramp->is_over) {
@@ -70,9 +136,10 @@ static void on_tick(uv_timer_t *timer)
         }
         ramp->is_over = !ramp->is_needed;
         ramp->is_needed = false;
+        tell_members(ramps, ramp, !ramp->is_over && ramp->has_cold);
         ipvs_steered_soon(ramps->directors->steered, (const char *[]){ramp->name}, 1);
     }
-    if (!ramps->table.count)
+    if (!ramps->table.count && !is_joining)
         uv_timer_stop(timer);
     uv_mutex_unlock(&ramps->lock);
 }
@@ -98,22 +165,6 @@ static bool is_level(const struct ipvs_service *service, const struct ipvs_servi
             (find_overhead(held, &service->destinations[i]) + LEVEL) * weight)
             return false;
     return true;
-}
-
-/* Begin a ramp, or go on with one. `ramp` may be nullptr. */
-static struct ramp *note_cold(struct ipvs_ramps *ramps, struct ramp *ramp, const char *name)
-{
-    if (!ramps->table.count)
-        uv_timer_start(&ramps->timer, on_tick, TICK_MS, TICK_MS);
-    if (!ramp) {
-        ramp = xcalloc(1, sizeof *ramp);
-        ramp->name = xstrdup(name);
-        hash_table_add_text(&ramps->table, &ramp->link, ramp->name);
-    }
-    ramp->cold_at = uv_now(ramps->timer.loop);
-    ramp->is_needed = true;
-    ramp->is_over = false;
-    return ramp;
 }
 
 static uint64_t hash_server(const struct lyd_node *node)
@@ -151,8 +202,13 @@ void ipvs_ramp_apply(struct ipvs_ramps *ramps, struct ipvs_service *service,
     const bool needs_stand_in = has_ramps && strcmp(service->scheduler, STAND_IN) != 0;
     uv_mutex_lock(&ramps->lock);
     struct ramp *ramp = hash_table_find_text(&ramps->table, name);
-    if (is_cold && is_core)
-        ramp = note_cold(ramps, ramp, name);
+    /* The agent's last run may have left the stand-in. */
+    const bool is_left = is_core && !ramps->directors->backend->agent->ready && needs_stand_in &&
+                         held && !strcmp(held->scheduler, STAND_IN);
+    if ((is_cold && is_core) || is_left) {
+        ramp = prolong(ramps, name);
+        ramp->has_cold |= is_cold;
+    }
     if (ramp && !ramp->is_over && (is_cold || needs_stand_in)) {
         if (is_core && uv_now(ramps->timer.loop) - ramp->cold_at < LEVELLING_MS)
             ramp->is_needed |= !is_level(service, held, farm);
@@ -187,6 +243,8 @@ struct ipvs_ramps *ipvs_ramps_begin(struct ipvs_directors *directors)
     uv_mutex_init(&ramps->lock);
     uv_timer_init(directors->backend->loop, &ramps->timer);
     ramps->timer.data = ramps;
+    ramps->started = uv_now(directors->backend->loop);
+    uv_timer_start(&ramps->timer, on_tick, TICK_MS, TICK_MS);
     return ramps;
 }
 

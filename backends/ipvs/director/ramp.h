@@ -3,7 +3,8 @@
  *
  * A scheduler that counts connections gives all clients to a server that has few, whatever its
  * weight. So wrr stands in for such a scheduler during a slow start. It stays until the servers'
- * connections are level, and for five more minutes at most. Nothing of this is stored on disk.
+ * connections are level, and for five more minutes at most. Nothing of this is stored on disk. An
+ * agent that starts takes the stand-in over from its kernel, or from another member.
  */
 #ifndef NORIA_IPVS_RAMP_H
 #define NORIA_IPVS_RAMP_H
