@@ -57,6 +57,7 @@ static struct host_progress look_at(const struct steering *steering, const char 
         const struct drain_progress real = progress_of_real(steering, record);
         progress.drained += real.drained;
         steering_loss_add(&progress.sum.loss, real.loss);
+        progress.sum.has_timed_out |= real.has_timed_out;
         progress.sum.drained &= !steering_drains(order);
         if (steering_drains(order) && record->connections > 0)
             progress.sum.connections += record->connections;

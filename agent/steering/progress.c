@@ -400,6 +400,8 @@ struct drain_progress progress_of_real(const struct steering *steering,
     if (order->kind == STEERING_ORDER_DRAIN)
         progress_of_group(steering, ORDER_ON_REAL, target, record->question,
                           !term_rest(order->since, order->until), &progress);
+    progress.has_timed_out =
+        (progress.loss.cut || progress.loss.moved) && !term_rest(order->since, order->until);
     const int64_t elsewhere = order->leaves ? progress_count_elsewhere(steering, &key) : 0;
     if (elsewhere) {
         progress.drained = false;
@@ -415,6 +417,8 @@ void progress_add_members(const struct steering *steering, const struct drain_pr
         state_add_number(parent, "connections-cut", progress->loss.cut);
     if (progress->loss.moved)
         state_add_number(parent, "flows-moved", progress->loss.moved);
+    if (progress->has_timed_out)
+        state_add_flag(parent, "timed-out", true);
     if (progress->draining_here)
         state_add(parent, "draining-member", steering->progress.self);
     for (size_t i = 0; i < steering->progress.peer_count; i++)

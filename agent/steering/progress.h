@@ -49,6 +49,7 @@ struct drain_progress {
     uint32_t draining, unheard; /**< Bit N stands for peers[N]. */
     bool draining_here;
     struct steering_loss loss;
+    bool has_timed_out; /**< It has lost clients, and its time is over. */
 };
 
 /**

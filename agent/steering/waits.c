@@ -115,6 +115,7 @@ static void count_server(const struct steering *steering, const struct lyd_node 
     sum->drained &= one.drained;
     sum->connections += one.connections > 0 ? one.connections : 0;
     steering_loss_add(&sum->loss, one.loss);
+    sum->has_timed_out |= one.has_timed_out;
     sum->draining |= one.draining;
     sum->unheard |= one.unheard;
     sum->draining_here |= one.draining_here;

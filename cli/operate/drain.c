@@ -121,12 +121,14 @@ static enum status report_drained(const struct lyd_node *reply, bool is_lacking)
 {
     const uint64_t cut = data_number(reply, "connections-cut");
     const uint64_t moved = data_number(reply, "flows-moved");
+    const bool has_timed_out = data_is(reply, "timed-out", "true");
+    const char *end = has_timed_out ? "The drain's time is over: it" : "The drain";
     if (cut)
-        terminal_print(WARNING, "The drain is over: it has cut %" PRIu64 " connection%s.\n", cut,
+        terminal_print(WARNING, "%s has cut %" PRIu64 " connection%s.\n", end, cut,
                        cut == 1 ? "" : "s");
     if (moved)
-        terminal_print(PLAIN, "Drained: %" PRIu64 " UDP flow%s moved to other servers.\n", moved,
-                       moved == 1 ? " has" : "s have");
+        terminal_print(has_timed_out ? WARNING : PLAIN, "%s has moved %" PRIu64 " UDP flow%s.\n",
+                       end, moved, moved == 1 ? "" : "s");
     if (is_lacking || data_find(reply, "lacking-member")) {
         terminal_print(
             WARNING,
@@ -138,7 +140,7 @@ static enum status report_drained(const struct lyd_node *reply, bool is_lacking)
                        "A member is away, and may still have clients: see 'noria group'.\n");
         return STATUS_WARNING;
     }
-    if (!cut && !moved)
+    if (!cut && !has_timed_out)
         terminal_print(GOOD, "Drained: no client is left.\n");
     return STATUS_WELL;
 }
