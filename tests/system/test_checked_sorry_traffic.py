@@ -292,7 +292,7 @@ def test_checked_sorry_server_is_drained_while_its_real_server_leaves(webs, daem
     with held:
         held.stdout.readline()
         do(daemon, f"delete virtual-server web real-server {FIRST}:80", "commit",
-           f"drain --host {FIRST}")
+           f"drain --host {FIRST} --timeout 5s")
         webs[2].end()
         wait_for(lambda: weights().get(SECOND), "the lost quorum")
         assert not weights().get(FIRST)

@@ -125,6 +125,23 @@ def test_group_drain_of_a_host_counts_what_it_cuts_on_a_deleted_server(site):
     assert hosts.findtext("*/host/connections-cut") == "1"
 
 
+def test_group_orders_reach_a_deleted_server_on_all(site):
+    """The standby has no copy of the master's connection."""
+    alpha, bravo = site.directors
+    call = f"call virtual-server web real-server {REAL}:80".split()
+    held, = site.connect(1, SHARED)
+    alpha.commit(f"delete virtual-server web real-server {REAL}:80")
+    alpha.do("drain", "web", REAL, "--force")
+    wait_for(lambda: progress(alpha) == (False, 1, ["alpha", "bravo"], []), "bravo's connection")
+    stays(lambda: not progress(alpha)[0], "the drain", 4, pause=0.5)
+    assert kinds_of_drains(bravo) == ["real-server-draining"]
+    alpha.do(*call, "force-down")
+    assert REAL not in bravo.node.shell("ipvsadm -ln")
+    held.close()
+    alpha.commit(f"set virtual-server web real-server {REAL}:80")
+    alpha.do("resume", "web", REAL)
+
+
 def test_group_drain_waits_for_an_unheard_member_only_while_that_serves(site):
     alpha, bravo = site.directors
     site.connect(1, SHARED)
@@ -138,3 +155,16 @@ def test_group_drain_waits_for_an_unheard_member_only_while_that_serves(site):
     wait_until_whole(alpha, bravo)
     wait_for(lambda: not progress(alpha)[3], "bravo's report")
     alpha.do("resume", "web", REAL)
+
+
+def test_group_member_that_starts_takes_a_slow_start_over(site):
+    alpha, _ = site.directors
+    alpha.commit("set virtual-server web health slow-start 10m")
+    alpha.commit(f"set virtual-server web real-server {REALS[1]}:80")
+    alpha.kill()
+    alpha.node.shell("ipvsadm -C")
+    alpha.start()
+    wait_for(lambda: " wrr" in alpha.node.shell("ipvsadm -ln"), "the stand-in")
+    stays(lambda: " wrr" in alpha.node.shell("ipvsadm -ln"), "the stand-in", 5, pause=1)
+    alpha.commit("delete virtual-server web health")
+    assert " wlc" in alpha.node.shell("ipvsadm -ln")

@@ -228,15 +228,17 @@ def test_a_drained_server_that_is_added_again_is_named(site):
     site.hold()
     run(site.daemon, f"drain web {ONE}:80")
     site.commit(DELETE)
-    assert "will get no clients, because of its own drain" in site.commit(
-        f"set virtual-server web real-server {ONE}:80")
+    run(site.daemon, f"set virtual-server web real-server {ONE}:80")
+    assert "will get no clients, because of its own drain" in run(site.daemon, "validate")
 
 
 def test_a_drain_counts_no_connection_of_another_port(site):
-    site.serve("", second=real(ONE, 81))
+    site.serve("", second="")
     half_closed = site.hold()
-    with pytest.raises(ConnectionRefusedError):
-        site.connect()
+    site.commit(f"set virtual-server web real-server {ONE}:81")
+    with pytest.raises(ConnectionRefusedError):  # That leaves an inactive connection.
+        site.ask()
+        site.ask()
     half_closed.send(b"slow\n")
     half_closed.shutdown(socket.SHUT_WR)
     said = run(site.daemon, f"drain web {ONE}:81 --wait --timeout 3s")
@@ -340,7 +342,7 @@ def test_a_drain_counts_the_flows_that_it_moves(site, is_sticky):
     held = site.hold()
     begun = time.monotonic()
     said = run(site.daemon, f"drain web {ONE}:80 --wait --timeout 6s")
-    assert "1 UDP flow has moved" in said and "no client is left" not in said
+    assert "has moved 1 UDP flow." in said and ("no client is left" in said) != is_sticky
     assert (time.monotonic() - begun >= 6) == is_sticky
     held.settimeout(0.5)
     with contextlib.suppress(TimeoutError):

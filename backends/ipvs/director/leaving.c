@@ -11,11 +11,17 @@
 #include "backends/ipvs/model/group.h"
 #include "base/ip_address.h"
 
+/*
+ * In a group, the clients may be another member's, so each leaver stays until the members have
+ * reported. More leavers than this go at once, and come back if a member reports clients.
+ */
+constexpr size_t AWAITED_MAX = 100;
+
 /* Add what one service says of a leaver. The service has the flags that it gets by the commit. */
 static void judge_in(const struct ipvs_engine *engine, const struct ipvs_service *service,
-                     const struct lyd_node *server, struct steering_leaver *leaver)
+                     const struct lyd_node *server, bool awaits_members,
+                     struct steering_leaver *leaver)
 {
-    const struct steering *steering = engine->backend->agent->steering;
     const struct lyd_node *setting = child_node(server, "graceful-removal");
     struct ipvs_destination_id id;
     const struct ipvs_destination *held =
@@ -27,9 +33,8 @@ static void judge_in(const struct ipvs_engine *engine, const struct ipvs_service
     leaver->connections += held->active;
     leaver->flows += ipvs_count_flows(&service->id, held);
     leaver->has_closing |= held->inactive > 0;
-    /* In a group, the clients may be another member's. */
     leaver->stays |= (setting || ipvs_weight_0_suffices(engine, service)) &&
-                     (held->active || held->inactive || progress_has_company(steering) ||
+                     (held->active || held->inactive || awaits_members ||
                       (held->persistent && steering_waits_for_ties(setting)));
 }
 
@@ -48,13 +53,15 @@ void ipvs_leaving_judge(struct ipvs_directors *directors, const struct lyd_node 
         ipvs_engine_lost(engine, error);
         return;
     }
+    const struct steering *steering = directors->backend->agent->steering;
+    const bool awaits_members = progress_has_company(steering) && count <= AWAITED_MAX;
     for (struct ipvs_service *at = held.services; at != held.services + held.count; at++) {
         ipvs_service_sort(at);
         at->flags = ipvs_desired_client_flags(server);
         for (size_t i = 0; i < count; i++)
-            judge_in(engine, at, server, &leavers[i]);
+            judge_in(engine, at, server, awaits_members, &leavers[i]);
     }
-    const bool is_standby = progress_is_standby(directors->backend->agent->steering, server);
+    const bool is_standby = progress_is_standby(steering, server);
     for (size_t i = 0; i < count; i++)
         leavers[i].is_on_standby = is_standby && leavers[i].stays;
 }

@@ -108,9 +108,11 @@ static bool has_clients(const struct steer *steer, const struct ipvs_destination
                         bool is_idle)
 {
     const struct ipvs_destination *was = steer->held ? ipvs_service_find(steer->held, id) : NULL;
-    /* UDP flows and sticky clients would renew the other entries for ever. */
-    return was && (!steer->sweeps || was->active || (is_idle && was->persistent) ||
-                   (was->inactive && (is_idle || steer->farm.quiesces)));
+    if (!was || !steer->sweeps || was->active)
+        return was;
+    /* An inactive connection may be half-closed. Flows and sticky clients would stay for ever. */
+    return is_idle ? was->inactive || was->persistent
+                   : was->inactive > ipvs_count_flows(&steer->service->id, was);
 }
 
 /* Give a destination its place and weight, and return whether it is in the table. */
@@ -209,7 +211,7 @@ static void steer_service(struct steer *steer)
     const struct ipvs_destination own = find_own(steer->engine, service);
     /* Otherwise each real server has its configured weight. */
     if (steering_knows(agent, service->node, name) || service->sorry_count ||
-        !strcmp(service->scheduler, "mh"))
+        !strcmp(service->scheduler, "mh") || leaf_number(service->node, "health/slow-start"))
         place_servers(steer, name);
     if (own.node)
         schedule_only(agent, service, own);
