@@ -13,6 +13,7 @@ import time
 import cli
 from netconf import RpcError, wait_for
 
+STAYS = re.compile(r"Virtual server \S+ \S+ port \d+ stays [^.]+\.")  # the note on a deleted server
 LONGEST_GAP = 5
 STOPPED, KEPT = "refused or rolled back", "kept"
 POLICY = "set commit-policy watch true refuse-loss true"
@@ -96,4 +97,5 @@ def check_slip(operator, is_served, lines):
 
 def check_harmless(operator, is_served, lines):
     outcome, gap, text = play(operator, is_served, lines)
-    assert outcome == KEPT and gap <= LONGEST_GAP and not text, (outcome, gap, text)
+    assert outcome == KEPT and gap <= LONGEST_GAP, (outcome, gap, text)
+    assert not text or STAYS.fullmatch(text), text
