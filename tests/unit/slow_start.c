@@ -116,7 +116,7 @@ static void the_laws_hold(void **state)
         SIX, {1, 1, 1}, {1, 8, 32}, {100, 100, 50, 50, 10}, {3, 5, 7, 11, 13, 17}, {1, 65535, 9}};
     static const uint8_t steps[] = {0, 1, 4, 5, 10};
     for (size_t farm = 0; farm < COUNT(farms); farm++)
-        for (size_t number = 0; number < 5 * 5 * 5 * 5 * 5 * 5; number += 3) {
+        for (size_t number = 0; number < 5UL * 5 * 5 * 5 * 5 * 5; number += 3) {
             struct given given = {};
             for (size_t i = 0, rest = number; i < FARM_SIZE; i++, rest /= COUNT(steps)) {
                 given.weights[i] = farms[farm][i];

@@ -15,8 +15,8 @@
 constexpr char SERVERS[] = "/noria-virtual-server:virtual-servers/virtual-server";
 constexpr char STAND_IN[] = "wrr";
 constexpr uint64_t TICK_MS = 2000;
-constexpr uint64_t LEVELLING_MS = 5 * 60 * 1000; /* The kernel counts closed connections for 2. */
-constexpr uint64_t JOINING_MS = 60 * 1000; /* So long after its start, a member takes ramps over. */
+constexpr uint64_t LEVELLING_MS = 300'000; /* A closed connection counts for two minutes. */
+constexpr uint64_t JOINING_MS = 60'000;    /* So long after its start, a member takes ramps over. */
 constexpr double LEVEL = 4; /* So many clients in a row may go to one server after the stand-in. */
 
 /* What a real server shows in place of the kernel's weight. */
