@@ -109,13 +109,15 @@ static struct drain_look look_at(struct agent *agent, const struct draining *dra
     const struct steering *steering = agent->steering;
     const struct steering_server *server = &draining->row.server;
     const bool is_drain = !draining->is_stay && !server->order.leaves;
+    /* This node's sockets know better than another director, which may hold a stale copy. */
+    const bool knows_best = is_drain && draining->local;
     struct drain_look look = {.count = draining->count,
                               .is_unknown = draining->error,
                               .now = uv_hrtime(),
                               .begun = past->begun,
                               .due = draining->is_stay ? 0 : server->order.due,
                               .is_needed_elsewhere =
-                                  progress_count_elsewhere(steering, key) ||
+                                  (!knows_best && progress_count_elsewhere(steering, key)) ||
                                   (!is_drain && progress_awaits_reports(steering)),
                               .is_shared = !is_drain && progress_has_company(steering)};
     if (draining->is_stay && server->stay == STAY_SERVING)
