@@ -159,9 +159,9 @@ def test_traffic_outlives_a_maintenance_without_multicast_by_the_tunnel(tmp_path
             assert client.ask() == rest
 
 
-def send_stale_connection(sender, receiver):
-    """Give a backup's IPVS an open connection to its own proxy, for which no socket exists."""
-    entry = make_entry(0, ADDRESS, receiver.address, flags=3)  # direct routing
+def send_stale_connection(sender, receiver, proxy):
+    """Give a backup's IPVS an open connection to a member's proxy, for which no socket exists."""
+    entry = make_entry(0, ADDRESS, proxy.address, flags=3)  # direct routing
     sender.node.run(sys.executable, "-c", f"""
 import socket
 out = socket.socket(type=socket.SOCK_DGRAM)
@@ -171,13 +171,31 @@ out.sendto({struct.pack("!BBHBBH", 0, 51, 8 + len(entry), 1, 1, 0) + entry!r}, {
 
 
 @pytest.mark.kernel
+def test_a_maintenance_waits_for_no_stale_copy_on_the_next_master(tmp_path):
+    with directors(tmp_path, null=False) as (alpha, bravo):
+        start_proxy(alpha)
+        start_proxy(bravo)
+        commit_example(alpha, bravo, "ipv4")
+        wait_for_master(alpha, bravo)
+        wait_for(lambda: send_stale_connection(alpha, bravo, alpha), "the stale connection",
+                 pause=0.5)
+        with Client(alpha.switch, ADDRESS) as client:
+            assert "alpha" in client.open()
+            assert "connections" in refusal(alpha, "group", "maintenance", "--timeout", "5s")
+            client.leave("alpha")
+            done = alpha.noria("group", "maintenance", "--timeout", "20s")
+        assert done.status == 0, describe_tables(alpha, bravo)
+
+
+@pytest.mark.kernel
 def test_proxies_wait_neither_for_closed_connections_nor_beside_a_dead_proxy(tmp_path):
     with directors(tmp_path, null=False) as (alpha, bravo), contextlib.ExitStack() as stack:
         start_proxy(alpha)
         start_proxy(bravo)
         client = stack.enter_context(Client(alpha.switch, commit_example(alpha, bravo, "ipv4")))
         wait_for_master(alpha, bravo)
-        wait_for(lambda: send_stale_connection(alpha, bravo), "the stale connection", pause=0.5)
+        wait_for(lambda: send_stale_connection(alpha, bravo, bravo), "the stale connection",
+                 pause=0.5)
         bravo.do("group", "maintenance", "--timeout", "20s")
         bravo.do("group", "take-back")
         wait_for_master(alpha, bravo)
