@@ -7,10 +7,12 @@
 #include "agent/datastore/lookup.h"
 #include "agent/group/group.h"
 #include "agent/readiness/notes.h"
+#include "agent/steering/progress.h"
 #include "agent/steering/slow_start.h"
 #include "backends/ipvs/director/directors.h"
 #include "backends/ipvs/director/steered.h"
 #include "base/hash_table.h"
+#include "base/string_match.h"
 
 constexpr char SERVERS[] = "/noria-virtual-server:virtual-servers/virtual-server";
 constexpr char STAND_IN[] = "wrr";
@@ -29,7 +31,7 @@ struct shown {
 struct ramp {
     struct hash_link link;
     char *name;          /* Owned. */
-    struct shown *shown; /* Owned. */
+    struct shown *shown; /* Sorted by `server`. Owned. */
     size_t count;
     uint64_t carriers; /* See slow_start_weigh(). */
     uint64_t cold_at;  /* When a server was last seen in its slow start, by uv_now(). */
@@ -50,11 +52,8 @@ struct ipvs_ramps {
 
 bool ipvs_ramp_works_with(const char *scheduler)
 {
-    static const char *const schedulers[] = {"wlc", "wrr", "sed", "nq", "twos"};
-    for (size_t i = 0; i < COUNT(schedulers); i++)
-        if (!strcmp(scheduler, schedulers[i]))
-            return true;
-    return false;
+    static const char *const schedulers[] = {"wlc", "wrr", "sed", "nq", "twos", nullptr};
+    return string_is_listed(scheduler, schedulers);
 }
 
 /* The name of a note has a space, so it is no service's name. The caller frees it. */
@@ -91,26 +90,29 @@ static struct ramp *prolong(struct ipvs_ramps *ramps, const char *name)
     return ramp;
 }
 
+static bool is_on_a_member(const struct agent *agent, const char *name)
+{
+    struct group_member members[GROUP_MEMBERS_MAX];
+    const size_t count = agent->group ? group_members(agent->group, members) : 0;
+    AUTO_FREE char *note = name_note(name);
+    for (size_t i = 0; i < count; i++)
+        if (readiness_member_note(agent, members[i].name, SERVICE_ADDRESS, note))
+            return true;
+    return false;
+}
+
 /*
  * A member that has just started does not know which servers are cold. It uses the stand-in as long
  * as another member does, so that a failover gives no server all new clients.
  */
-static void follow_members(struct ipvs_ramps *ramps, bool is_joining)
+static void join_members(struct ipvs_ramps *ramps)
 {
     const struct agent *agent = ramps->directors->backend->agent;
-    struct group_member members[GROUP_MEMBERS_MAX];
-    const size_t count = agent->group ? group_members(agent->group, members) : 0;
-    if (count < 2)
-        return;
     EACH_ENTRY(agent->schema, ramps->directors->running, SERVERS, entry) {
         const char *name = leaf_value(entry->node, "name");
-        const struct ramp *ramp = hash_table_find_text(&ramps->table, name);
-        if (ramp ? ramp->is_own : !is_joining || !leaf_number(entry->node, "health/slow-start"))
-            continue;
-        AUTO_FREE char *note = name_note(name);
-        for (size_t i = 0; i < count; i++)
-            if (readiness_member_note(agent, members[i].name, SERVICE_ADDRESS, note))
-                prolong(ramps, name);
+        if (leaf_number(entry->node, "health/slow-start") &&
+            !hash_table_find_text(&ramps->table, name) && is_on_a_member(agent, name))
+            prolong(ramps, name);
     }
 }
 
@@ -126,10 +128,14 @@ static void on_tick(uv_timer_t *timer)
 {
     struct ipvs_ramps *ramps = timer->data;
     const bool is_joining = uv_now(timer->loop) - ramps->started < JOINING_MS;
+    const struct agent *agent = ramps->directors->backend->agent;
     uv_mutex_lock(&ramps->lock);
-    follow_members(ramps, is_joining);
+    if (is_joining && progress_has_company(agent->steering))
+        join_members(ramps);
     for (struct ramp *ramp = hash_table_next(&ramps->table, nullptr), *next; ramp; ramp = next) {
         next = hash_table_next(&ramps->table, ramp);
+        if (!ramp->is_own && is_on_a_member(agent, ramp->name))
+            prolong(ramps, ramp->name);
         if (ramp->is_over) {
             remove_ramp(ramps, ramp);
             continue;
@@ -172,6 +178,12 @@ static uint64_t hash_server(const struct lyd_node *node)
     return hash_text(hash_text(0, leaf_value(node, "address")), leaf_value(node, "port"));
 }
 
+static int compare_shown(const void *a, const void *b)
+{
+    const struct shown *one = a, *other = b;
+    return (one->server > other->server) - (one->server < other->server);
+}
+
 /* Give the farm the weights for wrr. @param records Whether the ramp may be changed. */
 static void weigh(struct ramp *ramp, struct farm *farm, bool records)
 {
@@ -188,6 +200,7 @@ static void weigh(struct ramp *ramp, struct farm *farm, bool records)
         if (weights[i])
             ramp->shown[ramp->count++] =
                 (struct shown){hash_server(farm->servers[i].node), weights[i]};
+    qsort(ramp->shown, ramp->count, sizeof *ramp->shown, compare_shown);
 }
 
 void ipvs_ramp_apply(struct ipvs_ramps *ramps, struct ipvs_service *service,
@@ -227,10 +240,11 @@ uint32_t ipvs_ramp_unscale(struct ipvs_ramps *ramps, const struct lyd_node *real
         weight && ramps->table.count
             ? hash_table_find_text(&ramps->table, leaf_value(lyd_parent(real), "name"))
             : nullptr;
-    const uint64_t server = ramp ? hash_server(real) : 0;
-    for (size_t i = 0; ramp && i < ramp->count; i++)
-        if (ramp->shown[i].server == server)
-            weight = ramp->shown[i].weight;
+    const struct shown *found =
+        ramp && ramp->count ? bsearch(&(struct shown){.server = hash_server(real)}, ramp->shown,
+                                      ramp->count, sizeof *ramp->shown, compare_shown)
+                            : nullptr;
+    weight = found ? found->weight : weight;
     uv_mutex_unlock(&ramps->lock);
     return weight;
 }
