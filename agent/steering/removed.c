@@ -23,8 +23,7 @@ struct removed {
     struct steering *steering;
     struct row_source source;
     json_t *stored; /* What the file has. It also has the rows of a commit that is under way. */
-    json_t
-        *wanted; /* Rows from the file or from other members, until the next refresh has ended. */
+    json_t *wanted; /* Rows from the file or from other members, until the next refresh. */
     struct state_file *file;
     struct transactions_follower follower;
     uv_timer_t *look;

@@ -29,7 +29,7 @@ bool slow_start_is_running(const struct farm *farm)
 {
     bool is_cold = false;
     for (const struct farm_server *at = farm->servers; at != farm->servers + farm->count; at++) {
-        /* A server that passes its checks must not leave its share to one that fails them. */
+        /* The floor keeps this failed server. It must not get a cold server's clients. */
         if (at->is_kept)
             return false;
         is_cold |= at->weight && at->verdict.ramp_step;
@@ -69,7 +69,7 @@ static void find_loads(struct loads *loads, double before)
 
 /* What one server should get. */
 struct goal {
-    double full, load; /* Its full share, and the load that it should have. */
+    double full, load; /* The server's full share, and the wanted load. */
     double limit;      /* The highest load that the rounding may give it. */
     bool is_cold;
 };

@@ -31,7 +31,7 @@ struct draining {
     bool is_stay;       /* it has no order that drains */
     bool moves_clients; /* UDP flows and persistent clients are moved, and not waited for */
     bool unties;        /* it needs expire_quiescent_template for that */
-    bool may_untie;     /* it wants that parameter, unless other servers' clients would move */
+    bool may_untie;     /* set that parameter, unless it moves clients of other servers */
     bool local;  /* it runs on this node, whose sockets tell better than the master's count */
     bool serves; /* the kernel gives it new clients */
     struct drain_count count; /* in all services of its virtual server */

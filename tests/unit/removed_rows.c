@@ -1,5 +1,5 @@
 /*
- * The rows of removed servers: what they keep, their numbers, their texts, and their cost.
+ * The row of a removed server: settings, checks, SNMP index, XML, and cost.
  */
 #include "given.h"
 

@@ -37,8 +37,8 @@ void ipvs_ramp_apply(struct ipvs_ramps *ramps, struct ipvs_service *service,
 
 /**
  * Return a real server's weight on the scale of the configuration. Any thread.
- * @param real Its node, below that of its virtual server.
- * @param weight Its weight in the kernel, which is the result outside of a ramp.
+ * @param real The real server's node. Its parent must be the virtual server.
+ * @param weight The kernel's weight, which is returned outside of a ramp.
  */
 [[nodiscard]] uint32_t ipvs_ramp_unscale(struct ipvs_ramps *ramps, const struct lyd_node *real,
                                          uint32_t weight);

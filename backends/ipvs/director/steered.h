@@ -22,8 +22,8 @@ struct ipvs_steered;
  * Adjust an engine's desired table for health check results and operators' overrides. Any thread.
  * @param desired The table from ipvs_desired(). It is changed in place.
  * @param held The kernel's state of these services. Its destinations get sorted.
- * @param sweeps `held` has the counts of connections. So leave out each server that could stay for
- *     its clients but has none there, unless another member has.
+ * @param sweeps `held` has the counts of connections. A server that would stay only for its
+ *     clients is then left out if no member has clients for that server.
  */
 void ipvs_steer(const struct ipvs_engine *engine, struct ipvs_table *desired,
                 struct ipvs_table *held, bool sweeps);
